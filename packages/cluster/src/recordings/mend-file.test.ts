@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Task } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/testing';
+import fc from 'fast-check';
+import { type ByteRange, withRange } from '../files/byte-ranges.ts';
+import {
+  type FilePrefix,
+  FileWindow,
+  hashOfName,
+  NO_PREFIX,
+  PIECE_HEADER_LENGTH,
+  writeHeader,
+} from '../files/file-pieces.ts';
+import { formatFileList, inspectFile, type ListedFile, parseFileList } from '../files/service-file-list.ts';
+import { fetchFile, SourcePool } from './fetch-file.ts';
+import type { FileSource } from './file-sources.ts';
+import { mendFile } from './mend-file.ts';
+
+const { clock, files } = new SimulatedWorld(1).platform('member');
+
+function run<Result>(task: Task<Result>): Result {
+  for (;;) {
+    const step = task.next();
+    if (step.done === true) {
+      return step.value;
+    }
+  }
+}
+
+function build(payloads: readonly (string | Buffer)[], name = 'a', after = NO_PREFIX) {
+  let prefix = after;
+  const ranges: ByteRange[] = [];
+  const parts = payloads.flatMap((payload) => {
+    const [header, bytes] = [new Uint8Array(PIECE_HEADER_LENGTH), Buffer.from(payload)];
+    const checksum = writeHeader(new DataView(header.buffer), hashOfName(name), prefix, [bytes]);
+    const length = prefix.length + PIECE_HEADER_LENGTH + bytes.length;
+    ranges.push({ from: prefix.length, to: length });
+    prefix = { length, checksum };
+    return [header, bytes];
+  });
+  return { bytes: Buffer.concat(parts), ranges, file: { name, givenUp: [], ...prefix } as ListedFile };
+}
+
+function poolOf(copies: readonly Buffer[]): SourcePool {
+  const sources = copies.map(
+    (bytes, index): FileSource => ({
+      label: `copy ${index}`,
+      poll: () => true,
+      *read({ position, length }) {
+        yield 'READ_FILE';
+        return bytes.subarray(position, position + length);
+      },
+      close: () => undefined,
+    }),
+  );
+  return new SourcePool(clock, sources);
+}
+
+function flipped(bytes: Buffer, ...positions: number[]): Buffer {
+  const copy = Buffer.from(bytes);
+  for (const position of new Set(positions)) {
+    (copy[position] as number) ^= 16;
+  }
+  return copy;
+}
+
+function holesOf(bytes: Buffer): string {
+  const pieces = new FileWindow('a', 0, bytes).split(0, bytes.length);
+  return pieces.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
+}
+
+function mend(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsProof = false) {
+  files.createDirectories('/files');
+  files.write('/files/a.dat', local);
+  const target = { files, directory: '/files', serviceId: 0, file, needsProof };
+  // The simulated sync would need time, and comes after all writes.
+  for (const step of mendFile(poolOf(copies), target, run(inspectFile(files, '/files', file)).damaged)) {
+    if (step === 'SYNC_FILES') {
+      break;
+    }
+  }
+  const left = run(inspectFile(files, '/files', file)).damaged.map(({ from, to }) => ({ from, to }));
+  return { left, bytes: Buffer.from(files.read('/files/a.dat')) };
+}
+
+it('any damaged byte costs exactly its piece, also if the payload imitates a piece', () => {
+  const imitation = (length: number) => build(['evil'], 'a', { length, checksum: 5 }).bytes;
+  const { bytes, ranges } = build(['', imitation(32), 'text', imitation(88)]);
+  for (const { from, to } of ranges) {
+    for (let position = from; position < to; position++) {
+      expect([position, holesOf(flipped(bytes, position))]).toEqual([position, `${from}-${to}`]);
+    }
+  }
+});
+
+it('intact pieces in the wrong place or the wrong file are damage', () => {
+  const { bytes } = build(['same', 'same', 'same']);
+  bytes.copy(bytes, 20, 0, 20);
+  expect([holesOf(bytes), holesOf(build(['same'], 'b').bytes)]).toEqual(['20-40', '0-20']);
+});
+
+it('exactly the pieces stay damaged that no copy has intact', () => {
+  const lengths = fc.array(fc.constantFrom(0, 1, 9, 30, 30, 700, 5000, 524_260, 600_000), {
+    minLength: 1,
+    maxLength: 8,
+  });
+  const harm = fc.record({
+    flips: fc.array(fc.tuple(fc.nat(), fc.nat(40)), { maxLength: 4 }),
+    cut: fc.option(fc.nat(), { freq: 2 }),
+  });
+  const property = fc.property(lengths, fc.array(harm, { minLength: 1, maxLength: 4 }), (sizes, harms) => {
+    const { bytes, file, ranges } = build(sizes.map((length, index) => Buffer.alloc(length, 65 + index)));
+    const copies = harms.map(({ flips, cut }) => {
+      const positions = flips.map(([index, offset]) => (ranges[index % ranges.length]?.from ?? 0) + offset);
+      return flipped(bytes, ...positions).subarray(0, cut === null ? undefined : cut % bytes.length);
+    });
+    const has = (copy: Buffer, { from, to }: ByteRange) => copy.subarray(from, to).equals(bytes.subarray(from, to));
+    const lost = ranges.filter((range) => !copies.some((copy) => has(copy, range)));
+    const mended = mend(file, copies[0] as Buffer, copies.slice(1));
+    expect(mended.left).toEqual(lost.reduce(withRange, []));
+    expect(ranges.filter((range) => !has(mended.bytes, range))).toEqual(lost);
+  });
+  fc.assert(property, { numRuns: 60, seed: Number(process.env.SEED ?? 1) });
+});
+
+describe.each(['TWO', 'a longer second piece'])('another history, which goes on with "%s"', (second) => {
+  const ours = build(['one', 'two', 'three', 'four', 'five']);
+  const other = build(['one', second, 'three', 'four', 'five']);
+
+  it('gives only the pieces that both have', () => {
+    expect(mend(ours.file, flipped(ours.bytes, 17), [other.bytes], true).left).toEqual([]);
+    for (const local of [flipped(ours.bytes, 36), flipped(ours.bytes, 56), ours.bytes.subarray(0, 19)]) {
+      expect(mend(ours.file, local, [other.bytes], true).bytes).toEqual(local);
+      expect(mend(ours.file, local, [build(['one', second]).bytes], true).bytes).toEqual(local);
+      expect(mend(ours.file, local, [other.bytes, ours.bytes]).bytes).toEqual(ours.bytes);
+    }
+  });
+
+  it('is replaced where a member has it', () => {
+    for (const local of [other.bytes, build(['one', second]).bytes]) {
+      expect(mend(ours.file, local, [ours.bytes]).bytes.subarray(0, ours.file.length)).toEqual(ours.bytes);
+    }
+  });
+
+  it('is no prefix', () => {
+    const isForeign = (prefix: FilePrefix) =>
+      run(fetchFile(poolOf([ours.bytes]), { serviceId: 0, file: ours.file }, prefix, () => undefined)).isPrefixForeign;
+    expect([isForeign(build(['one']).file), isForeign(build(['one', second]).file)]).toEqual([undefined, true]);
+  });
+});
+
+it('a stretch that is too long for the memory is mended too', () => {
+  const { bytes, file } = build(Array.from({ length: 50 }, (_, index) => Buffer.alloc(1024 ** 2, index)));
+  expect(mend(file, Buffer.alloc(0), [bytes]).left).toEqual([]);
+});
+
+it('a fetch delivers zeros for what is given up or missing, and names only the missing', () => {
+  const { bytes, file } = build(['1111', '2222', '3333', '4444']);
+  const wanted = { serviceId: 0, file: { ...file, givenUp: [{ from: 20, to: 40 }] } };
+  const parts: Uint8Array[] = [];
+  const { missing } = run(fetchFile(poolOf([bytes.subarray(0, 70)]), wanted, NO_PREFIX, (_, part) => parts.push(part)));
+  expect([missing, Buffer.concat(parts)]).toEqual([
+    [{ from: 60, to: 80 }],
+    Buffer.from(bytes).fill(0, 20, 40).fill(0, 60),
+  ]);
+});
+
+it('a list keeps any number of given-up ranges, and another version is refused', () => {
+  const givenUp = Array.from({ length: 900 }, (_, index) => ({ from: 100 * index, to: 100 * index + 50 }));
+  const listed = [{ name: '1-2', length: 90_000, checksum: 7, givenUp }, build(['x']).file];
+  const parsed: ListedFile[] = [];
+  for (const entry of formatFileList(listed)) {
+    expect(entry.length).toBeLessThan(4200);
+    parseFileList(entry, parsed);
+  }
+  expect(parsed).toEqual(listed);
+  expect(() => parseFileList('version=3\na 1 1', [])).toThrow('line="version=3"');
+});

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Damage in the files of a service costs only the pieces that it has hit. See ADR 261. */
+import { BACKUP, BackupStage, VAULT } from './backup/backup-stage.ts';
+import { hasReported } from './counter-service.ts';
+import {
+  FILES_DIRECTORY,
+  type FileNode,
+  type FileSite,
+  onFileSite,
+  PURGING,
+  pathOf,
+  writeAndPurge,
+} from './file-site.ts';
+
+const damageAt = (node: FileNode, name: string, position: number) =>
+  node.service.cluster?.files.damageAt(name, position);
+const damagedLength = (node: FileNode) => node.counter('CONTAINER_DAMAGED_BYTES')?.get();
+
+/** Makes a backup. @returns a function that runs `repair` with it. */
+async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promise<string>> {
+  const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
+  expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^0 /);
+  return ({ host }) => {
+    const [from, to] = [cluster.world.platform(VAULT).files, cluster.world.platform(host.name).files];
+    const copy = (path: string): void => {
+      to.createDirectories(path);
+      for (const each of from.list(path).map((name) => `${path}/${name}`)) {
+        from.kind(each) === 'directory' ? copy(each) : to.write(each, from.read(each));
+      }
+    };
+    copy(BACKUP);
+    return stage.tool(host.name, '/data/cluster', ['repair', BACKUP]);
+  };
+}
+
+it('members and a standby mend one file from each other while they run, also with bad sectors and lost files', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader, followers } = site;
+    await writeAndPurge(site);
+    cluster.addNode({ standby: true }).start();
+    await site.expectWhole();
+    const services = cluster.nodes.map(({ service }) => service);
+    for (const node of cluster.nodes) {
+      node.disk.flip(pathOf('a'), 10_001 * node.id);
+      node.disk.spoil(pathOf('a'), node === leader ? 50_000 : 69_999);
+    }
+    expect(site.holes(leader, 'a')).toBe(`${10_000 * leader.id}-${10_000 * (leader.id + 1)},40000-60000`);
+    expect(damageAt(leader, 'a', 40_000)?.isRepairing).toBe(true);
+    await cluster.until(() => cluster.nodes.filter((node) => site.holes(node, 'a') !== '').length === 0, 5000);
+    leader.disk.delete(pathOf('a1'));
+    followers[0].disk.cut(pathOf('a1'), 15_000);
+    followers[1].disk.spoil(pathOf('a2'), 69_999);
+    await site.append('a', 70_000, 3);
+    await cluster.until(() => site.notes(/is repaired/).length === 7, 5000);
+    await site.expectWhole();
+    expect(site.notes(/is damaged|stays damaged/)).toHaveLength(7);
+    expect(cluster.nodes.map(damagedLength)).toEqual([0, 0, 0, 0]);
+    expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
+  }));
+
+it('without any copy the cluster serves and replaces a member, until a backup mends one piece and one is given up', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader } = site;
+    const [wiped, other] = site.followers;
+    await writeAndPurge(site);
+    const repair = await backUp(site);
+    await site.append('new', 500);
+    await site.fillLog();
+    await cluster.snapshot();
+    await cluster.until(() => site.notes(/retention/).length >= 6);
+    for (const node of cluster.nodes) {
+      node.disk.flip(pathOf('a'), 25_000);
+      node.disk.flip(pathOf('new'), 100);
+    }
+    wiped.wipeDisk();
+    expect(site.holes(leader, 'a')).toBe('20000-30000');
+    await cluster.until(() => damageAt(leader, 'a', 20_000)?.isRepairing === false, 4500);
+    expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${wiped.id}: it could not be reached`);
+    expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${other.id}: its copy is damaged there`);
+    await cluster.recover();
+    await cluster.until(() => damagedLength(wiped) === 10_500);
+    expect(await repair(other)).toMatch(
+      /^1 mended: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
+    );
+    await site.call('give-up new 0 500');
+    cluster.setCalmStep(50);
+    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 0), 15_000);
+    expect(site.notes(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
+    await site.append('new', 100);
+    await cluster.snapshot();
+    wiped.wipeDisk();
+    await cluster.recover();
+    for (const node of cluster.nodes) {
+      expect([site.holes(node, 'a'), site.holes(node, 'new'), damageAt(node, 'new', 0)]).toEqual([
+        '',
+        '0-500',
+        undefined,
+      ]);
+    }
+    expect(await repair(wiped)).toMatch(/^0 .*mendedLength=0/);
+  }));
+
+it('a member alone writes again what its log has, also from before its newest snapshot', () =>
+  onFileSite({ nodes: 1, stepMs: 8 }, async (site) => {
+    const { cluster, leader } = site;
+    await site.append('a', 70_000);
+    await cluster.snapshot();
+    leader.disk.flip(pathOf('a'), 500);
+    const { service } = leader;
+    expect(site.holes(leader, 'a')).toBe('0-70000');
+    await cluster.until(() => leader.service !== service);
+    await site.expectWhole();
+    expect(hasReported(leader, 'stays damaged')).toBe(false);
+  }));
+
+it('a member alone starts and goes on without its files, and the advised repair brings them back', () =>
+  onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    const repair = await backUp(site);
+    await site.append('a1', 100);
+    await cluster.snapshot();
+    await site.fillLog();
+    await cluster.snapshot();
+    await cluster.until(() => !leader.disk.files().includes('/data/archive/0-262144.rec'));
+    await leader.stop();
+    cluster.world.platform(leader.host.name).files.rename(FILES_DIRECTORY, '/data/elsewhere');
+    await cluster.recover();
+    expect(hasReported(leader, 'the directory with ALL files of a service is missing')).toBe(true);
+    await site.append('a', 100);
+    await cluster.snapshot();
+    expect([site.holes(leader, 'a'), damagedLength(leader), leader.isReady]).toEqual(['0-70000', 210_100, true]);
+    site.call('check a').catch(() => undefined);
+    await cluster.until(() => !leader.isRunning);
+    expect(leader.failure?.message).toContain('cluster-tool /data/cluster repair BACKUP_DIR');
+    expect(site.notes(/force-new-cluster|must restart/)).toEqual([]);
+    expect(await repair(leader)).toMatch(/^1 .*mendedLength=210000 damagedLength=100/s);
+    await cluster.recover();
+    expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
+  }));
+
+it('members whose entry needs a piece without any copy wait, and go on after a repair of one of them', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    const repair = await backUp(site);
+    for (const node of cluster.nodes) {
+      node.disk.flip(pathOf('a'), 25_000);
+    }
+    site.call('check a').catch(() => undefined);
+    await cluster.until(() => site.notes(/newer snapshots. To mend it from a backup/).length >= 2);
+    cluster.setCalmStep(50);
+    await cluster.throughout(5000, () => expect(site.notes(/must restart/).length).toBeLessThanOrEqual(6));
+    expect(site.notes(/force-new-cluster/)).toEqual([]);
+    expect(await repair(leader)).toMatch(/^0 /);
+    await site.expectWhole();
+  }));
