@@ -133,12 +133,6 @@ export function inspectFile(
   return findDamage(file.name, readerOfPath(files, filePath(directory, file.name)), stretches);
 }
 
-/** Reads the whole file. @returns what is wrong with it. */
-export function* verifyFile(files: Files, directory: string, listed: ListedFile): Task<string | undefined> {
-  const found = yield* inspectFile(files, directory, listed);
-  return found.damaged.length === 0 ? undefined : foundText(found);
-}
-
 export function foundText({ damaged, problem }: FoundDamage): string {
   return `${problem}: ${rangesText(damaged)}`;
 }

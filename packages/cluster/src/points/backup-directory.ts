@@ -260,6 +260,7 @@ export function backupFileSources(files: Files, backupDirectory: string): FileSo
     const readRange = fileReader(backup.parts, point.files);
     const source: FileSource = {
       label: `backup=${backupDirectory} point=${point.id}`,
+      history: point.history,
       poll: () => true,
       *read(range) {
         yield DISK_STEP;

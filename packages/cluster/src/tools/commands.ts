@@ -23,6 +23,7 @@ import {
   seedRecordingLog,
   sortRecordingLog,
 } from './recording-log-commands.ts';
+import { repair } from './repair.ts';
 import { restore } from './restore.ts';
 import { setServiceLimit } from './set-limit.ts';
 import { takeBackup } from './take-backup.ts';
@@ -158,6 +159,12 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[delay]',
     doc: 'Prints or sets when a ClusterBackup next asks for snapshots.',
     run: withMark(backupQuery),
+  },
+  repair: {
+    group: 'Back up and restore',
+    usage: '<backup-dir>',
+    doc: 'Mends damaged files of the services from a backup. The member may be running or stopped.',
+    run: repair,
   },
   'standby-snapshot': {
     group: 'Back up and restore',

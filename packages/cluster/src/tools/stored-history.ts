@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The committed log and the snapshots in the files of a member or a backup. It only reads, so the member may run. */
 import { type StoredMessage, type StoredRecording, storedRecordings } from '@aeron/archive/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Files } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { snapshotSets } from '../files/recording-log-entry.ts';
@@ -58,10 +58,7 @@ export class StoredHistory {
     );
     const committed = records.map((record) => record?.commitPosition ?? 0);
     const entries = readRecordingLog(files, directory);
-    const places =
-      settings.archiveDirectoryName ??
-      ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
-    const recordings = [places].flat().flatMap((place) => storedRecordings(files, files.canonical(place)) ?? [])[0];
+    const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
     const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
     if (recordings === undefined || log === undefined) {
       const advice = 'If its archive is elsewhere, name it with --archive-dir';
@@ -103,6 +100,13 @@ export class StoredHistory {
   entries(from: number, to = Number.POSITIVE_INFINITY): Iterable<StoredMessage> {
     return this.#log.messages(from, Math.min(to, this.#endPosition));
   }
+}
+
+/** The recordings of a member. Unless its archive is named, it is looked for in the usual places. */
+export function recordingsOf(files: Files, directory: string, archiveDirectory: string | undefined) {
+  const places =
+    archiveDirectory ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
+  return [places].flat().flatMap((place) => storedRecordings(files, files.canonical(place)) ?? [])[0];
 }
 
 /** A point, and the earlier ones as far back as the log has no gap. */

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Mends the files of a member's services from a backup. The member may run. See ADR 261. */
+
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
+import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { type ByteRange, lengthOfRanges, partsOutside, rangesText } from '../files/byte-ranges.ts';
+import { readCopies } from '../files/member-record.ts';
+import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
+import { latestSnapshots } from '../files/recording-log-entry.ts';
+import {
+  type FileLists,
+  filePath,
+  inspectFile,
+  type ListedFile,
+  markFile,
+  parseFileList,
+  serviceFilesDirectory,
+} from '../files/service-file-list.ts';
+import { backupFileSources } from '../points/backup-directory.ts';
+import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
+import type { FileSource } from '../recordings/file-sources.ts';
+import { mendFile } from '../recordings/mend-file.ts';
+import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
+import { awaitMark, readMark } from './mark-files.ts';
+import { recordingsOf } from './stored-history.ts';
+import { type ClusterToolCall, fail, fieldsText, runDiskTask } from './tool-call.ts';
+
+const SHOWN_SOURCE_COUNT = 3;
+
+interface Target {
+  readonly serviceId: number;
+  readonly directory: string;
+  readonly file: ListedFile;
+}
+
+interface SourceGroup {
+  readonly pool: SourcePool;
+  readonly needsProof: boolean;
+}
+
+export async function repair(call: ClusterToolCall, [backup = '']: readonly string[]): Promise<number> {
+  const lists = newestFileLists(call);
+  const groups = sourceGroups(call, call.platform.files.canonical(backup));
+  const root = await servicesDirectory(call);
+  const total = { fileCount: 0, mendedLength: 0, damagedLength: 0 };
+  for (const [serviceId, list] of lists.entries()) {
+    for (const file of list) {
+      const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
+      const { mended, left } = await runDiskTask(call, repairFile(call, target, groups));
+      total.fileCount++;
+      total.mendedLength += lengthOfRanges(mended);
+      total.damagedLength += lengthOfRanges(left);
+    }
+  }
+  call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
+  if (total.mendedLength > 0) {
+    call.print('While this member runs, the others get the mended pieces from it within about 15 s.');
+  }
+  return total.damagedLength === 0
+    ? EXIT_SUCCESS
+    : fail(
+        call,
+        'Damage is left. Start the members that are down, or try another backup. ' +
+          'To give up messages of a topic, run aeron-topics accept-loss TOPIC',
+      );
+}
+
+function* repairFile(
+  { platform: { files }, print }: ClusterToolCall,
+  target: Target,
+  groups: readonly SourceGroup[],
+): Task<Record<'mended' | 'left', readonly ByteRange[]>> {
+  const { directory, file } = target;
+  const path = filePath(directory, file.name);
+  const { damaged } = yield* inspectFile(files, directory, file);
+  const answers: [FileSource, string][] = [];
+  let left = damaged;
+  for (const { pool, needsProof } of groups) {
+    if (left.length > 0) {
+      markFile(files, directory, file.name, 'suspect');
+      answers.push(...(yield* mendFile(pool, { ...target, files, needsProof }, left)).problems);
+      left = (yield* inspectFile(files, directory, file)).damaged;
+    }
+  }
+  const mended = damaged.flatMap((range) => partsOutside(range, left));
+  if (mended.length > 0) {
+    print(`mended: path=${path} ${rangesText(mended)}`, { path, mended });
+  }
+  if (left.length > 0) {
+    const problem =
+      problemsText(new Map(answers.slice(0, SHOWN_SOURCE_COUNT))) ||
+      'the backup has no copy that is sure to be of this history';
+    const facts = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
+    print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, facts);
+  }
+  return { mended, left };
+}
+
+/** First the restore points of the member's own history, and then all. */
+function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall, backup: string): SourceGroup[] {
+  const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
+  if (sources.length === 0) {
+    throw new AeronError('INVALID_ARGUMENT', `no backup with files of a service was found: directory=${backup}`);
+  }
+  const historyId = readCopies(files, directory).find((record) => record !== undefined)?.historyId ?? NO_HISTORY;
+  const own = sources.filter(({ history }) => history === historyText(historyId));
+  return [
+    ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsProof: false }] : []),
+    ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsProof: true }] : []),
+  ];
+}
+
+/** The log has all that was appended after these snapshots, so the member can write that again by itself. */
+function newestFileLists({ directory, platform: { files }, settings }: ClusterToolCall): FileLists {
+  if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
+    const problem = `expected the cluster directory of a member, which has the file ${RECORDING_LOG_NAME}`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${directory}`);
+  }
+  const [, ...services] = latestSnapshots(readRecordingLog(files, directory)) ?? [];
+  const recordings = recordingsOf(files, directory, settings.archiveDirectoryName);
+  return services.map(({ recordingId }) => {
+    const recording = recordings?.get(recordingId);
+    if (recording === undefined) {
+      const problem = `the newest snapshot was not found: directory=${directory} recordingId=${recordingId}`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}. If its archive is elsewhere, name it with --archive-dir`);
+    }
+    const listed: ListedFile[] = [];
+    const router = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, listed) });
+    for (const { buffer, offset, length } of readStoredSnapshot(recording).entries) {
+      router.route(buffer, offset, length, undefined);
+    }
+    return listed;
+  });
+}
+
+/** The mark file of a directory that was copied names the original, which must stay as it is. */
+async function servicesDirectory(call: ClusterToolCall): Promise<string> {
+  const { files } = call.platform;
+  const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';
+  const isSeparate =
+    named !== '' && files.kind(named) === 'directory' && files.kind(`${named}/${RECORDING_LOG_NAME}`) === 'none';
+  return isSeparate ? named : call.directory;
+}
