@@ -74,3 +74,37 @@ it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
       await site.expectWhole();
     }
   }));
+
+it('a power cut at any point of a repair in a running member harms no other piece', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await writeAndPurge(site);
+    for (const callCount of [1, 2, 3, 4]) {
+      node.disk.flip(pathOf('a'), 15_000);
+      node.disk.flip(pathOf('a'), 40_001);
+      node.crashAtDiskCall(callCount, 'power', 'service-files');
+      site.holes(node, 'a');
+      await cluster.until(() => !node.isRunning);
+      await cluster.recover();
+      expect(site.holes(node, 'a')).toMatch(/^(10000-20000)?,?(40000-50000)?$/);
+      await cluster.until(() => site.holes(node, 'a') === '');
+      await cluster.until(() => !node.disk.files().some((path) => path.endsWith('.suspect')));
+    }
+  }));
+
+it('a replaced member whose sources end during its copy does not use the snapshots before it has their files', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader } = site;
+    const [node, other] = site.followers;
+    await site.append('many', 100, 20);
+    await writeAndPurge(site);
+    node.wipeDisk();
+    node.start();
+    await cluster.until(() => site.has(node, 'many'));
+    leader.kill();
+    other.kill();
+    await cluster.throughout(30_000, () => expect(site.notes(/has copied the snapshots/)).toEqual([]));
+    await cluster.recover();
+    await site.expectWhole();
+  }));
