@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads and writes that lose no more than the sectors that a disk can't read. The contents need checksums. */
 import type { OpenFile } from '@aeron/core/internal';
-
-const SECTOR_LENGTH = 512;
-/** The operating system reads a page before it writes a part of it. */
-const PAGE_LENGTH = 4096;
+import { SECTOR_LENGTH } from './commit-file.ts';
+import { PAGE_LENGTH } from './recording-end.ts';
 
 function rethrowUnlessBadSector(error: unknown): void {
   if ((error as { readonly code?: unknown }).code !== 'EIO') {
@@ -47,6 +45,7 @@ export function writeOverBadSectors(file: OpenFile, position: number, bytes: Uin
       throw error;
     }
   }
+  // The operating system reads a page before it writes a part of it.
   const start = position - (position % PAGE_LENGTH);
   const pages = new Uint8Array(Math.ceil(end / PAGE_LENGTH) * PAGE_LENGTH - start);
   readAroundBadSectors(file, start, pages.subarray(0, position - start));

@@ -18,7 +18,7 @@ import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /** A write can be interrupted only between pages of this many bytes. */
-const PAGE_LENGTH = 4096;
+export const PAGE_LENGTH = 4096;
 
 /** This many epochs after the last known one are recognised. */
 export const LATER_EPOCHS = 4096;

@@ -21,6 +21,7 @@ import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
+import { PAGE_LENGTH } from '../../storage/recording-end.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
 /** File in the archive directory that names the directory of the mark file, if that is another one. */
@@ -28,7 +29,6 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-const PAGE_LENGTH = 4096;
 /** The mark follows all fields of the reference. */
 const LOCK_MARK_OFFSET = 120;
 
