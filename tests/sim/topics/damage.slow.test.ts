@@ -131,3 +131,23 @@ it('readers and workers notice nothing while each message has one intact copy', 
     },
     { ...SINGLE, nodes: 3 },
   ));
+
+it('a loss is not accepted while the member with the last copy is down, and holds on all members once it is', () =>
+  run(
+    async (stage) => {
+      const { client, cluster } = stage;
+      const clicks = await fill(stage);
+      const witness = cluster.nodes.find((node) => node !== cluster.leader) as Node;
+      await witness.stop();
+      for (const node of cluster.nodes) {
+        (node === witness ? [20] : [10, 20]).forEach((offset) => void hit(node, offset));
+      }
+      await expect(client.admin.acceptLoss('clicks')).rejects.toMatchObject({ code: 'NOT_READY' });
+      await cluster.recover();
+      await cluster.poll(async () => (await client.admin.verify('clicks')).every(({ mayHaveCopy }) => !mayHaveCopy));
+      expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(20, 21).data]);
+      await cluster.leader?.stop();
+      expect(await readAll(clicks)).toEqual({ offsets: without(20) });
+    },
+    { ...SINGLE, nodes: 3 },
+  ));

@@ -70,6 +70,7 @@ class SuspectFile {
   /** What an attempt has left, and what the members have answered. */
   tried = NO_RANGES;
   answers = '';
+  mayHaveCopy = true;
   /** What the start of the member has left. Another start would not help. */
   loaded = NO_RANGES;
   /** The log can't write anything again that lies before this position. */
@@ -117,10 +118,18 @@ export class FileMender implements DamageListener {
     }
     const awaitsLog = suspect.askedEnd !== undefined && position >= suspect.unwritableEnd;
     if (rangeAt(suspect.tried, position) !== undefined && !awaitsLog) {
-      return { isRepairing: false, problem: `${suspect.problem}; ${suspect.answers}` };
+      return {
+        isRepairing: false,
+        mayHaveCopy: suspect.mayHaveCopy,
+        problem: `${suspect.problem}; ${suspect.answers}`,
+      };
     }
     const isRepairing = this.#dependencies.platform.clock.nanoTime() < suspect.foundNs + FIRST_ATTEMPT_LIMIT_NS;
-    return { isRepairing, problem: `${suspect.problem}; the search for an intact copy has not ended yet` };
+    return {
+      isRepairing,
+      mayHaveCopy: true,
+      problem: `${suspect.problem}; the search for an intact copy has not ended yet`,
+    };
   }
 
   foreignRanges(name: string): readonly ByteRange[] {
@@ -283,7 +292,9 @@ export class FileMender implements DamageListener {
       }
       const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
       suspect.answers = problemsText(problems) || otherwise;
+      suspect.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || source.poll() !== true);
     } catch (error) {
+      suspect.mayHaveCopy = true;
       suspect.answers = `the disk does not take the repair: ${toError(error).message}`;
     }
     suspect.damaged = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));

@@ -11,6 +11,8 @@ import type { FileStore } from './file-store.ts';
 export interface FileDamage {
   /** True until the other members and this member's log were tried once, but for at most 5 seconds. */
   readonly isRepairing: boolean;
+  /** Whether a member may still have a copy, because the search has not ended or has not reached all of them. */
+  readonly mayHaveCopy: boolean;
   /** What is wrong, what each member has answered, and who could not be reached. */
   readonly problem: string;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The calls by which an operator decides who may use which topics (ADR 254), and deals with damage (ADR 262). */
 import { type CallOptions, invalid } from '../session/calls.ts';
+import { CallError } from '../wire/call-error.ts';
 import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';
 import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
 import { refuseUnknown, type TopicLink } from './topic-link.ts';
@@ -19,6 +20,8 @@ export interface RemoveOptions extends CallOptions {
 export interface DamagedPart extends DamagedMessages {
   /** Its length in the file. */
   readonly bytes: number;
+  /** Whether the search for a copy has not ended, or has not reached all members. */
+  readonly mayHaveCopy: boolean;
   /** What is wrong, and what the other members have answered. */
   readonly problem: string;
 }
@@ -63,8 +66,9 @@ export interface AdminCalls {
    * Verifies a topic, and gives up for good what is still damaged. Readers and consumers then pass over those messages.
    *
    * @returns what it has given up.
+   * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
-  acceptLoss(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
+  acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<DamagedPart[]>;
 }
 
 async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
@@ -77,10 +81,11 @@ async function findDamage(link: TopicLink, topic: string, options: CallOptions |
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
     found.push(...step.damage);
   }
-  return joinedLosses(found).map(({ problem, ...loss }) => {
+  return joinedLosses(found).map(({ problem, mayHaveCopy: _, ...loss }) => {
     const { nextOffset } = loss;
+    const mayHaveCopy = found.some((each) => each.segmentOffset === loss.segmentOffset && each.mayHaveCopy);
     const firstOffset = Math.min(nextOffset, Math.max(loss.firstOffset, step.firstOffset));
-    return { loss, part: { topic, firstOffset, nextOffset, bytes: loss.end - loss.position, problem } };
+    return { loss, part: { topic, firstOffset, nextOffset, bytes: loss.end - loss.position, mayHaveCopy, problem } };
   });
 }
 
@@ -95,8 +100,16 @@ export function adminCalls(link: TopicLink): AdminCalls {
         ({ name }) => name,
       ),
     verify: async (topic, options) => (await findDamage(link, topic, options)).map(({ part }) => part),
-    async acceptLoss(topic, options) {
+    async acceptLoss(topic, given = {}) {
+      refuseUnknown('acceptLoss', given, ['force', 'signal', 'timeoutMs']);
+      const { force = false, ...options } = given;
       const found = await findDamage(link, topic, options);
+      const unsure = found.find(({ part }) => part.mayHaveCopy)?.part;
+      if (unsure !== undefined && !force) {
+        const advice = 'Start the members that are down, and try again. If they are gone for good, add --force';
+        const text = `nothing was given up, because a member may still have a copy: topic=${topic}; ${unsure.problem}`;
+        throw new CallError('NOT_READY', `${text}. ${advice}`, { outcome: 'not-applied' });
+      }
       for (const { loss } of found) {
         await link.command('aeron.acceptLoss', { topic, loss }, options);
       }

@@ -405,7 +405,7 @@ export const BUILT_IN_CALLS = {
     doc: 'Reads a few MiB of a topic from the disk, and names the parts that no member could repair.',
     fields: { ...OF_TOPIC, offset: COUNT },
     result: plain<Verified>(
-      '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, and a `problem`',
+      '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),
     right: 'admin',
     grows: [],

@@ -17,7 +17,7 @@ export const CALL_ERRORS = {
     'The call does too much work, or there is no room for its rows, its idempotency key, its messages or its name.',
   DISK_FULL: 'The leader has less free disk space than `aeron.cluster.storage.reserve`. Queries still work.',
   NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
-  NOT_READY: 'The version can not be activated, because not all members run it.',
+  NOT_READY: 'Not all members run the version to activate, or not all were asked for the messages to give up.',
   CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
   UNKNOWN_TOPIC: 'There is no such topic, or it was deleted.',
   UNKNOWN_CONSUMER: 'The topic has no such consumer, or it was dropped.',

@@ -24,6 +24,8 @@ export interface Loss {
 }
 
 export interface Damage extends Loss {
+  /** Whether the search for a copy has not ended, or has not reached all members. */
+  readonly mayHaveCopy: boolean;
   /** Why it was not repaired. */
   readonly problem: string;
 }
@@ -69,7 +71,7 @@ export function offsetsText({ firstOffset, nextOffset }: Omit<DamagedMessages, '
 /** The quotes keep a shell from reading `$events` as a variable. */
 export function damageAdvice(topic: string): string {
   const word = topic.startsWith('$') ? `'${topic}'` : topic;
-  return `Get them from a backup with aeron-topics repair, or give them up with aeron-topics accept-loss ${word}`;
+  return `Get them from a backup with aeron-topics repair BACKUP_DIR, or give them up with aeron-topics accept-loss ${word}`;
 }
 
 export function damageText(messages: DamagedMessages, problem: string): string {

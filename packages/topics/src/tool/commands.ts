@@ -197,8 +197,9 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Damage',
     usage: '<topic>',
     doc: 'Gives up the messages that verify lists, so that readers and consumers pass over them.',
+    options: ['force'],
     async run(call, name) {
-      const lost = await call.client.admin.acceptLoss(name, { signal: call.signal });
+      const lost = await call.client.admin.acceptLoss(name, { force: call.settings.force, signal: call.signal });
       await show(call, lost, () =>
         lost.length === 0
           ? [`nothing is damaged, so nothing was given up: topic=${name}`]

@@ -47,7 +47,10 @@ export const toolSettings = settingsTable({
   id: text({ doc: 'The id of the message, which removes duplicates.' }),
   typed: boolean({ default: false, doc: 'Each value is JSON, and is published for consumers that have a schema.' }),
   heir: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
-  force: boolean({ default: false, doc: 'Deletes the topics of a removed caller even if other callers use them.' }),
+  force: boolean({
+    default: false,
+    doc: 'Deletes topics that other callers use, or gives up messages that a member that is down may have.',
+  }),
 });
 
 export type ToolSettings = SettingsConfig<typeof toolSettings>;

@@ -282,6 +282,7 @@ export class TopicReader {
       firstOffset,
       nextOffset,
       fingerprint,
+      mayHaveCopy: state?.mayHaveCopy ?? true,
       problem: (state?.problem ?? FOREIGN_PROBLEM).slice(0, LONGEST_MESSAGE),
     };
   }

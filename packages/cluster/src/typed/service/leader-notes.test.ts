@@ -115,7 +115,7 @@ it('whatever is damaged, verify names exactly the unreadable messages, and all o
       expect(
         offsets.filter((offset) => found.some((each) => each.firstOffset <= offset && offset < each.nextOffset)),
       ).toEqual(unreadable);
-      for (const { problem: _, ...loss } of joinedLosses(found)) {
+      for (const { problem: _, mayHaveCopy: __, ...loss } of joinedLosses(found)) {
         client.call(...valid('aeron.acceptLoss', { loss }));
       }
       unreadable.forEach((offset) => void lost.add(offset));
