@@ -103,7 +103,11 @@ export class StoredHistory {
 }
 
 /** The recordings of a member. Unless its archive is named, it is looked for in the usual places. */
-export function recordingsOf(files: Files, directory: string, archiveDirectory: string | undefined) {
+export function recordingsOf(
+  files: Files,
+  directory: string,
+  archiveDirectory: string | undefined,
+): ReadonlyMap<number, StoredRecording> | undefined {
   const places =
     archiveDirectory ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
   return [places].flat().flatMap((place) => storedRecordings(files, files.canonical(place)) ?? [])[0];
