@@ -4,6 +4,7 @@ import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
+import { StorageRun } from './cluster-nodes/storage/storage-run.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { TopicsRun } from './cluster-nodes/topics/topics-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
@@ -26,6 +27,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   'cluster-nodes': (seed) => new SwarmRun(seed),
   'cluster-operator': (seed) => new OperatorRun(seed),
   topics: (seed) => new TopicsRun(seed),
+  storage: (seed) => new StorageRun(seed),
   rights: (seed) => new RightsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),

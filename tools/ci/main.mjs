@@ -36,7 +36,7 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,rights,topics,udp-secure --seeds 10 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,rights,storage,topics,udp-secure --seeds 10 --workers 2',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
@@ -75,7 +75,7 @@ const NIGHTLY_STEPS = [
   ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
   [
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,rights,topics --first random --minutes 6 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,rights,storage,topics --first random --minutes 6 --workers 2',
   ],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],

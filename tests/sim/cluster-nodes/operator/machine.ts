@@ -28,6 +28,7 @@ export async function runTool(
   [directory = '', command = '', ...args]: readonly string[],
   killAfterMs = 40_000,
   isMachineDown = (): boolean => false,
+  given: ClusterToolOptions = {},
 ): Promise<ToolResult> {
   const platform = cluster.world.platform(host);
   const { scheduler } = platform;
@@ -38,6 +39,7 @@ export async function runTool(
     properties: PROPERTIES,
     catchupEndpoint: `${host}:0`,
     print: (line) => lines.push(line),
+    ...given,
   };
   let status: number | undefined;
   cluster.note(`${host} runs: ${command} ${args.join(' ')}`);
@@ -48,7 +50,7 @@ export async function runTool(
       status = code;
     });
   const endMs = cluster.nowMs + killAfterMs;
-  await cluster.until(() => status !== undefined || cluster.nowMs >= endMs || isMachineDown());
+  await cluster.until(() => status !== undefined || cluster.nowMs >= endMs || isMachineDown(), 2 * killAfterMs);
   platform.crash();
   cluster.note(`${host}: ${command} ends: status=${status ?? 'killed'} ${lines.join(' / ')}`);
   return { isDone: status === 0, text: lines.join('\n') };

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The episodes that damage files. They find a message by its content, and know no format. */
+import type { SimulatedNode } from '@aeron/cluster/testing';
+import { Vandal } from '../swarm/vandal.ts';
+import { contentOf, VALUE_LENGTH } from './ledger.ts';
+import type { Operator } from './operator.ts';
+import { UNIT_LENGTH } from './plan.ts';
+import type { Site } from './site.ts';
+
+type Harm = (node: SimulatedNode, path: string, offset: number) => void;
+
+/** Damage on different members is this many messages apart, and in one file. */
+const DISTANCE_COUNT = 50;
+
+const flip: Harm = ({ disk }, path, offset) => disk.flip(path, offset + 100, 2);
+/** A write that was meant for the start of the file. */
+const misplace: Harm = ({ disk }, path, offset) => disk.overwrite(path, offset, disk.copy(path).data.subarray(0, 8192));
+const cut: Harm = ({ disk }, path, offset) => disk.cut(path, offset);
+const lose: Harm = ({ disk }, path) => disk.delete(path);
+
+export function damageOne(site: Site, operator: Operator): Promise<void> {
+  const { leader, nodes, random } = site.cluster;
+  const node = (random.chance(0.6) && leader) || random.pick(nodes);
+  return damageTopic(site, operator, { nodes: [node], harms: [flip, misplace, cut, lose], distanceCount: 0 });
+}
+
+/** No member has an intact file, but each message has intact copies. */
+export function damageOtherPlaces(site: Site, operator: Operator): Promise<void> {
+  const { nodes } = site.cluster;
+  return damageTopic(site, operator, { nodes, harms: [flip, misplace], distanceCount: DISTANCE_COUNT });
+}
+
+export function damageAll(site: Site, operator: Operator): Promise<void> {
+  const { nodes } = site.cluster;
+  return damageTopic(site, operator, { nodes, harms: [flip, flip, misplace, cut, lose], distanceCount: 0 });
+}
+
+/** The log or a snapshot of a single server. */
+export async function damageRecording(site: Site, operator: Operator): Promise<void> {
+  const { nodes, random } = site.cluster;
+  const vandal = new Vandal(random.fork(), ['.rec']);
+  await site.publish('churn', 3 * UNIT_LENGTH + random.nextInt(UNIT_LENGTH));
+  site.stop();
+  for (let count = random.nextBetween(1, 3); count > 0; count--) {
+    vandal[random.pick(['flip', 'flip', 'overwrite', 'cut', 'delete'] as const)](nodes[0] as SimulatedNode);
+  }
+  site.start();
+  await operator.awaitService();
+}
+
+interface DamagePlan {
+  readonly nodes: readonly SimulatedNode[];
+  readonly harms: readonly Harm[];
+  readonly distanceCount: number;
+}
+
+async function damageTopic(site: Site, operator: Operator, { nodes, harms, distanceCount }: DamagePlan): Promise<void> {
+  const { cluster } = site;
+  const { random } = cluster;
+  const topic = await site.create(`clicks-${site.writeCount}`, '4m');
+  await site.publish(topic.name, random.pick([160, 250]) * VALUE_LENGTH);
+  // Mostly the log can no longer write these messages again.
+  await site.publish('churn', random.pick([1, 4, 4]) * UNIT_LENGTH);
+  await cluster.advance(2500);
+  await operator.awaitService();
+  const writes = [...(site.ledger.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
+  const [harm, index] = [random.pick(harms), random.nextBetween(5, 40)];
+  const stopped = harm !== flip || random.chance(0.3) ? nodes : [];
+  site.stop(stopped);
+  for (const node of nodes) {
+    harmMessage(node, writes[index + node.id * distanceCount]?.serial ?? 0, harm);
+  }
+  site.start(stopped);
+  if (random.chance(0.6)) {
+    topic.work('statistics', { onError: () => undefined }, () => undefined).catch(() => undefined);
+  }
+  await cluster.advance(random.pick([100, 3000, 8000]));
+  await operator.awaitService();
+  await site.publish('orders', VALUE_LENGTH);
+}
+
+function harmMessage(node: SimulatedNode, serial: number, harm: Harm): void {
+  for (const path of node.disk.files().filter((each) => each.includes('/service-files/'))) {
+    const offset = Buffer.from(node.disk.copy(path).data).indexOf(contentOf(serial));
+    if (offset >= 0) {
+      harm(node, path, offset);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the server must hold and what it may hold, now or at a position of its log. */
+import type { Topic, TopicClient } from '@aeron/topics';
+
+export const VALUE_LENGTH = 3000;
+/** Retention by size deletes an eighth at a time, and a message has some bytes besides its value. */
+const SURELY_KEPT_SHARE = 0.5;
+
+export interface Write {
+  readonly serial: number;
+  /** Its entry of the log ends after this position. */
+  readonly afterPosition: number;
+  /** Its entry ends at or before that position. Undefined while its outcome is unknown. */
+  stored?: { readonly offset: number; readonly position: number } | undefined;
+}
+
+export function contentOf(serial: number): Buffer {
+  return Buffer.alloc(VALUE_LENGTH, `${serial} `);
+}
+
+export class Ledger {
+  /** The writes of each topic, by their serial numbers. */
+  readonly topics = new Map<string, Map<number, Write>>();
+  readonly deletedTopics = new Set<string>();
+
+  /** The state at a position. No topic may have been created or deleted since. */
+  at(position: number): Ledger {
+    const copy = new Ledger();
+    for (const [name, writes] of this.topics) {
+      const kept = [...writes.values()]
+        .filter(({ afterPosition }) => afterPosition < position)
+        .map((write) => ({ ...write, stored: (write.stored?.position ?? 0) <= position ? write.stored : undefined }));
+      copy.topics.set(name, new Map(kept.map((write) => [write.serial, write])));
+    }
+    for (const name of this.deletedTopics) {
+      copy.deletedTopics.add(name);
+    }
+    return copy;
+  }
+
+  /** Reads all topics. @throws Error if one differs; CallError if one can't be read. */
+  async compare(client: Pick<TopicClient, 'topic' | 'topics'>): Promise<void> {
+    const names = (await client.topics()).map(({ name }) => name);
+    const missing = [...this.topics.keys()].filter((name) => !names.includes(name));
+    const undead = names.filter((name) => this.deletedTopics.has(name));
+    if (missing.length + undead.length > 0) {
+      throw new Error(`the server has other topics: missing=${missing} deleted=${undead}`);
+    }
+    for (const [name, writes] of this.topics) {
+      await compareTopic(await client.topic(name, { create: false }), writes);
+    }
+  }
+}
+
+async function compareTopic(topic: Topic, writes: ReadonlyMap<number, Write>): Promise<void> {
+  const { firstOffset, maxBytes, bytes } = await topic.info();
+  const seen = new Set<number>();
+  for await (const { offset, value } of topic.read({ end: 'now' })) {
+    const serial = Number.parseInt(value.toString('latin1', 0, 12), 10);
+    const write = writes.get(serial);
+    if (!write || seen.has(serial) || !value.equals(contentOf(serial)) || (write.stored?.offset ?? offset) !== offset) {
+      throw new Error(`a message does not belong here: topic=${topic.name} offset=${offset} serial=${serial}`);
+    }
+    seen.add(serial);
+  }
+  const keptOffset = maxBytes !== null && bytes >= SURELY_KEPT_SHARE * maxBytes ? firstOffset : 0;
+  const lost = [...writes.values()].filter(
+    ({ serial, stored }) => stored !== undefined && stored.offset >= keptOffset && !seen.has(serial),
+  );
+  if (lost.length > 0) {
+    throw new Error(`messages are lost: topic=${topic.name} count=${lost.length} first=${JSON.stringify(lost[0])}`);
+  }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+/** All that the operator does. It uses only documented commands, and knows only what they and the members print. */
+import { dirname } from 'node:path/posix';
+import type { ClusterToolOptions } from '@aeron/cluster';
+import type { SimulatedNode } from '@aeron/cluster/testing';
+import { resolveSettings } from '@aeron/core/internal';
+import { COMMANDS } from '@aeron/topics/tool/commands';
+import { toolSettings } from '@aeron/topics/tool/tool-settings';
+import { BACKUP, PROPERTIES, VAULT } from '../backup/backup-stage.ts';
+import { type Cluster, runTool, type ToolResult } from '../operator/machine.ts';
+import type { Ledger } from './ledger.ts';
+import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
+import { LIVENESS_LIMIT_MS, type Site, volumeOf } from './site.ts';
+
+const CLUSTER_DIRECTORY = '/data/cluster';
+/** Another volume than that of the member, so the backup takes none of its room. */
+const MOUNTED_BACKUP = '/dev/shm/backup';
+const TOOL_LIMIT_MS = 180_000;
+const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH) };
+
+/** A backup that was called complete. */
+export interface Point {
+  readonly logPosition: number;
+  readonly ledger: Ledger;
+  /** A disk on which the member ran well at that time. */
+  readonly diskLength: number;
+}
+
+export class Operator {
+  points: Point[] = [];
+  readonly #site: Site;
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    const { ledger } = this.#site;
+    await this.#topicsTool('delete', name);
+    ledger.topics.delete(name);
+    ledger.deletedTopics.add(name);
+  }
+
+  /** Only a crash excuses a failure, and then the command is run again. */
+  async backUp(): Promise<void> {
+    for (;;) {
+      await this.awaitService();
+      const { crashCount } = this.#site;
+      const { isDone, text } = await this.tryBackUp();
+      if (isDone) {
+        return;
+      }
+      if (crashCount === this.#site.crashCount) {
+        throw new Error(`no way back to service: the backup of a healthy server fails: ${text}`);
+      }
+    }
+  }
+
+  async tryBackUp(killAfterMs = TOOL_LIMIT_MS): Promise<ToolResult> {
+    const site = this.#site;
+    const usedLength = (): number => Math.max(...site.cluster.nodes.map((node) => volumeOf(node).used));
+    const [answeredPosition = 0, usedBefore] = [site.commitPosition, usedLength()];
+    const result = await this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], {}, killAfterMs);
+    const logPosition = Number(/backup is complete.* logPosition=(\d+)/.exec(result.text)?.[1] ?? -1);
+    if (result.isDone && logPosition < answeredPosition) {
+      throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
+    }
+    if (logPosition >= 0) {
+      const diskLength = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
+      this.points.push({ logPosition, ledger: site.ledger.at(logPosition), diskLength });
+    }
+    return result;
+  }
+
+  follow(signal: AbortSignal): Promise<ToolResult> {
+    return this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], { follow: true, signal });
+  }
+
+  /** Replaces the cluster by these members, with the state of the point. */
+  async restore(point: Point, nodes: readonly SimulatedNode[]): Promise<void> {
+    const site = this.#site;
+    const addresses = nodes.length < site.cluster.nodes.length ? nodes.map(({ address }) => address) : [];
+    site.stop();
+    site.cluster.permitLoss();
+    for (const node of nodes) {
+      node.wipeDisk();
+      volumeOf(node).capacity = point.diskLength;
+      const words = [this.#mountBackup(node), 'restore', CLUSTER_DIRECTORY, '/data/archive', ...addresses];
+      const { isDone, text } = await this.#clusterTool(node.host.name, words, { toPosition: point.logPosition });
+      if (!isDone) {
+        throw new Error(`restore fails: ${text}`);
+      }
+    }
+    site.ledger = point.ledger;
+    site.start(nodes);
+  }
+
+  /** Waits until all members are ready, and follows the advice of one that refuses to start. */
+  async awaitService(): Promise<void> {
+    const site = this.#site;
+    const { cluster } = site;
+    const isReady = (node: SimulatedNode): boolean =>
+      node.isReady && node.leadershipTermId === cluster.leader?.leadershipTermId;
+    const advised = (): SimulatedNode | undefined =>
+      cluster.nodes.find(({ failure }) => failure?.message.includes('force-new-cluster'));
+    const wait = (condition: () => boolean) => site.within('readiness', cluster.until(condition, LIVENESS_LIMIT_MS));
+    await wait(() => cluster.nodes.every(isReady) || advised() !== undefined);
+    const node = advised();
+    if (node !== undefined) {
+      site.stop([node]);
+      await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'force-new-cluster']);
+      site.start([node]);
+      await wait(() => cluster.nodes.every(isReady));
+    }
+  }
+
+  get #endpoints(): string {
+    return this.#site.cluster.nodes.map(({ id }) => `node${id}:${9003 + 100 * id}`).join();
+  }
+
+  #mountBackup({ host }: SimulatedNode): string {
+    const { world } = this.#site.cluster;
+    const { disk } = world.host(VAULT);
+    const { files } = world.platform(host.name);
+    files.deleteTree(MOUNTED_BACKUP);
+    for (const path of disk.filesBelow(BACKUP)) {
+      const file = disk.file('read', path);
+      const target = path.replace(BACKUP, MOUNTED_BACKUP);
+      files.createDirectories(dirname(target));
+      host.disk.plantFile(target, file.readData(), file.length);
+    }
+    return MOUNTED_BACKUP;
+  }
+
+  #clusterTool(host: string, words: readonly string[], options: ClusterToolOptions = {}, killAfterMs = TOOL_LIMIT_MS) {
+    const given = { properties: TOOL_PROPERTIES, ...options };
+    return runTool(this.#site.cluster as Cluster, host, words, killAfterMs, undefined, given);
+  }
+
+  /** Runs `aeron-topics --json`. @returns its objects. */
+  async #topicsTool<Row>(name: string, ...args: string[]): Promise<Row[]> {
+    const site = this.#site;
+    const lines: string[] = [];
+    const running = COMMANDS[name]?.run(
+      {
+        client: site.client,
+        settings: resolveSettings(toolSettings, {}),
+        isJson: true,
+        signal: new AbortController().signal,
+        nowMs: site.cluster.nowMs,
+        async *input() {},
+        print: async (printed) => void lines.push(...printed),
+        warn: (text) => site.cluster.note(text),
+      },
+      ...args,
+    );
+    await site.within(`aeron-topics ${name}`, running ?? Promise.reject(new Error('there is no such command')));
+    site.cluster.note(`aeron-topics ${name} ${args.join(' ')}: ${lines.join(' / ')}`);
+    return lines.map((line) => JSON.parse(line));
+  }
+}

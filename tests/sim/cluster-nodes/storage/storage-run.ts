@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The scenario `storage`: disks fill up, files are damaged, and backups run beside retention. Each point that was
+ * called complete must restore to exactly its state, and the documented commands must lead back to service. See
+ * ADR 260.
+ */
+import { createHash } from 'node:crypto';
+import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
+import { MemoryPool } from '@aeron/core/testing';
+import { requireCorrect } from '../../../support/topics/checker.ts';
+import { TopicWorkload } from '../../../support/topics/workload.ts';
+import type { SimulatedRun } from '../../scenarios.ts';
+import type { RunSummary } from '../../simulation.ts';
+import { backUpRarely, backUpSlowly, deleteByMistake, followWithBackup, interruptBackups } from './backups.ts';
+import { damageAll, damageOne, damageOtherPlaces, damageRecording } from './damage.ts';
+import {
+  acknowledgeOrders,
+  addForeignFile,
+  fillByDeadLetters,
+  fillByPublishing,
+  fillByTimers,
+  fillSmallMember,
+} from './full-disks.ts';
+import { VALUE_LENGTH } from './ledger.ts';
+import { Operator } from './operator.ts';
+import { chooseStoragePlan, type EpisodeName, type StoragePlan, UNIT_LENGTH } from './plan.ts';
+import { type Client, crash, LIVENESS_LIMIT_MS, Site, storageService } from './site.ts';
+
+const EPISODES: Readonly<Record<EpisodeName, (site: Site, operator: Operator) => Promise<void>>> = {
+  'fill-by-publishing': fillByPublishing,
+  'fill-by-dead-letters': fillByDeadLetters,
+  'fill-by-timers': fillByTimers,
+  'foreign-file': addForeignFile,
+  'small-member': fillSmallMember,
+  'rare-backup': backUpRarely,
+  'slow-backup': backUpSlowly,
+  'interrupted-backup': interruptBackups,
+  'following-backup': followWithBackup,
+  'mistaken-deletion': deleteByMistake,
+  'damage-on-one': damageOne,
+  'damage-in-other-places': damageOtherPlaces,
+  'damage-on-all': damageAll,
+  'damaged-recording': damageRecording,
+};
+const STEP_MS = 16;
+const CRASH_COUNT = 3;
+const PROPERTIES = {
+  'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH),
+  'aeron.cluster.snapshot.log.length': String(UNIT_LENGTH),
+  'aeron.cluster.retention.snapshots': '2',
+  'aeron.cluster.retention.interval': '200ms',
+  'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
+  // A step is one duty cycle, so this decides how fast a disk can fill.
+  'aeron.network.publication.max.messages.per.send': '16',
+};
+const PROGRAMS = {
+  topics: [{ name: 'aged', maxAge: 4000 }],
+  programCount: 2,
+  maxLifeMs: 15_000,
+  maxPauseMs: 3000,
+  deadlineMs: 4000,
+};
+/** A process runs one seed at a time. */
+const memory = new MemoryPool();
+
+export class StorageRun implements SimulatedRun {
+  world = { nowNs: 0 };
+  readonly trace: string[];
+  readonly #seed: number;
+  readonly #plan: StoragePlan;
+
+  constructor(seed: number, plan = chooseStoragePlan(seed, process.env.AERON_SIM_FEATURES?.split(',') ?? [])) {
+    this.#seed = seed;
+    this.#plan = plan;
+    this.trace = [JSON.stringify(plan)];
+  }
+
+  async run(): Promise<RunSummary> {
+    const options = {
+      service: storageService,
+      seed: this.#seed,
+      nodes: this.#plan.nodes,
+      stepMs: STEP_MS,
+      properties: PROPERTIES,
+      log: (line: string): void => void this.trace.push(line),
+      memory,
+      allowsNodeFailures: true,
+      allowsServiceErrors: false,
+    };
+    let site!: Site;
+    memory.reclaim();
+    const { entryCount, virtualMs } = await simulateService(options, (simulation) => {
+      this.world = simulation.cluster.world;
+      site = new Site(simulation, this.trace);
+      return Promise.race([site.supervisor.run(), runPlan(site, this.#plan, simulation.connect)]);
+    }).catch((error) => {
+      throw error instanceof SimulationFailure ? error.cause : error;
+    });
+    return {
+      steps: entryCount,
+      virtualMs,
+      messages: site.writeCount,
+      checkedLength: site.writeCount * VALUE_LENGTH,
+      images: 0,
+      actions: site.actions,
+      fingerprint: createHash('sha256').update(this.trace.join()).digest().readInt32LE(),
+    };
+  }
+}
+
+async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Client>): Promise<void> {
+  const { cluster } = site;
+  const operator = new Operator(site);
+  cluster.setCalmStep(3 * STEP_MS);
+  for (const node of cluster.nodes) {
+    site.supervisor.excuse(node);
+  }
+  await site.reconnect();
+  // Otherwise their share would stop the dead letters before the disk does.
+  await site.client.setLimit('deadLetterDiskLength', '1g');
+  await site.create('orders');
+  await site.create('churn', '1m');
+  await acknowledgeOrders(site);
+  const runEpisodes = async (): Promise<void> => {
+    for (const name of plan.episodes) {
+      await runEpisode(site, operator, name, plan.hasCrashes);
+    }
+  };
+  await (plan.hasPrograms ? besidePrograms(site, connect, runEpisodes) : runEpisodes());
+  await restoreEachPoint(site, operator);
+}
+
+async function runEpisode(site: Site, operator: Operator, name: EpisodeName, hasCrashes: boolean): Promise<void> {
+  const { cluster } = site;
+  const { nodes, random } = cluster;
+  let isOver = false;
+  const crashAtRandom = async (): Promise<void> => {
+    await cluster.advance(random.nextInt(25_000));
+    const node = (random.chance(0.5) && cluster.leader) || random.pick(nodes);
+    if (!isOver && node.isRunning) {
+      site.crashCount++;
+      node[random.pick(['kill', 'losePower'] as const)]();
+    }
+  };
+  site.count(name);
+  await site.publish('orders', 10 * VALUE_LENGTH);
+  for (let count = hasCrashes ? CRASH_COUNT : 0; count > 0; count--) {
+    void crashAtRandom();
+  }
+  await EPISODES[name](site, operator);
+  isOver = true;
+  for (const node of nodes) {
+    node.freeDisk();
+  }
+  await operator.awaitService();
+  await requireService(site);
+}
+
+async function requireService(site: Site): Promise<void> {
+  await site.reconnect();
+  await site.within('reading all topics', site.ledger.compare(site.client));
+  await site.publish('orders', VALUE_LENGTH);
+}
+
+async function restoreEachPoint(site: Site, operator: Operator): Promise<void> {
+  const { nodes, random } = site.cluster;
+  for (const point of operator.points.toReversed()) {
+    site.count('restore');
+    try {
+      await operator.restore(point, random.chance(0.3) ? nodes : nodes.slice(0, 1));
+      await requireService(site);
+    } catch (cause) {
+      throw new Error(`a complete point does not restore: logPosition=${point.logPosition}: ${cause}`, { cause });
+    }
+  }
+}
+
+async function besidePrograms(site: Site, connect: () => Promise<Client>, run: () => Promise<void>): Promise<void> {
+  const { cluster } = site;
+  const { clock } = cluster.world.platform('clients');
+  const clients: Client[] = [];
+  const dependencies = {
+    random: cluster.random,
+    nowMs: () => clock.epochMs(),
+    sleep: (durationMs: number) => cluster.advance(Math.max(1, durationMs)),
+    note: (text: string) => cluster.note(text),
+    async connect() {
+      const client = await connect();
+      clients.push(client);
+      return client;
+    },
+    crash,
+  };
+  const workload = new TopicWorkload(dependencies, PROGRAMS);
+  await workload.start();
+  await Promise.race([workload.failed, run().then(() => workload.finish(LIVENESS_LIMIT_MS))]);
+  requireCorrect(workload.history);
+  clients.forEach(crash);
+}
