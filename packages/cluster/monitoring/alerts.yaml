@@ -59,8 +59,21 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free. At 640 MiB, a cluster refuses commands.'
+          summary: 'The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free. When a majority has less than 640 MiB, a cluster refuses commands.'
           description: 'Enlarge the disk, or lower the retention of a topic.'
+      - alert: AeronMemberDiskFull
+        expr: 'aeron_cluster_member_disk_level > 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The member {{ $labels.instance }} has less free disk space than its reserve, or no room for its repair.'
+          description: 'Enlarge its disk, or delete data. Do not take another member down meanwhile.'
+      - alert: AeronClusterDisksFull
+        expr: 'aeron_cluster_disk_level > 0'
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster {{ $labels.job }} refuses all that needs space, because no majority has its reserve.'
+          description: 'GET /ready on {{ $labels.instance }} names the members. Delete a topic, lower a limit, or enlarge their disks.'
       - alert: AeronDiskFillsUp
         expr: 'predict_linear(aeron_disk_free_bytes[6h], 24 * 3600) < 0 and aeron_disk_free_bytes offset 1h'
         for: 30m

@@ -87,7 +87,7 @@ export class MemberProcess {
     this.handle({
       type: 'localStatus',
       intervalMs: this.#stage.nowMs - this.#workedAtMs,
-      isStorageLow: this.disk.isLow,
+      diskLevel: this.disk.isLow ? 1 : 0,
       hasHeardClient: false,
       hasSnapshotAdvanced: false,
       publishedPosition: this.publication?.log.endPosition ?? 0,

@@ -154,6 +154,7 @@ export class ReferenceRules implements ConsensusView {
   readonly voters: Voters;
   readonly isConfigurationCommitted = true;
   readonly followerIdsInStep = [];
+  readonly followerDisks = [];
   readonly settledMs = 0;
   readonly lastHeardMs = (): number => 0;
   readonly problem = undefined;

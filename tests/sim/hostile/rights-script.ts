@@ -216,7 +216,7 @@ async function expectSnapshots(cluster: SimulatedCluster): Promise<void> {
   expectThat(error === undefined, () => String(error));
 }
 
-/** Below a quarter of the reserve, a leader reads no calls. */
+/** The rest of the reserve is for deleting. */
 function expectSpace({ id, host }: SimulatedNode): void {
   const { capacity, used } = host.disk.volumeOf('/data');
   expectThat(capacity - used >= RESERVE_LENGTH / 4, () => `the disk was filled: member=${id} free=${capacity - used}`);

@@ -49,8 +49,11 @@ export class NextSegment {
   /** Reserves up to `length` bytes in total. Stops if the disk has no room, or takes too long. */
   reserve(length: number, segmentFileLength: number): void {
     for (let steps = STEPS_PER_CALL; steps > 0 && this.#isReserving && this.#reservedLength < length; steps--) {
-      const startNs = this.#clock.nanoTime();
       try {
+        if (!this.#hasRoomForStep(segmentFileLength)) {
+          return;
+        }
+        const startNs = this.#clock.nanoTime();
         this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength));
         this.#reservedLength += STEP_LENGTH;
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
@@ -84,6 +87,14 @@ export class NextSegment {
     if (!isDeleted) {
       this.#files.deleteFile(this.#preparedPath);
     }
+  }
+
+  /** It leaves the last space to other recordings, such as the snapshot that lets a cluster delete its log. */
+  #hasRoomForStep(segmentFileLength: number): boolean {
+    const usableLength = this.#files.usableSpace(this.#preparedPath);
+    this.isSpaceShort = usableLength < segmentFileLength - this.#reservedLength;
+    this.#isReserving = usableLength >= Math.min(STEP_LENGTH, segmentFileLength) + segmentFileLength;
+    return this.#isReserving;
   }
 
   get #preparedPath(): string {

@@ -42,7 +42,7 @@ export const directorySettings = settingsTable(
       isBasic: true,
       default: '0',
       doc:
-        'With less free space, a leader takes no messages, and transfers leadership to a follower that has space. A typed service goes on with queries and deletions down to a quarter of it. At twice as much it warns, and takes a snapshot if retention is on. ' +
+        'While no majority has this much free space, the cluster takes no messages. A typed service goes on with reading, acknowledging and deleting. A leader with less transfers leadership to a follower that has space. At twice as much a member warns, and takes a snapshot if retention is on. ' +
         '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
     }),
     storageDirectoryName: text({

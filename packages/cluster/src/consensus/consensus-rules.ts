@@ -7,6 +7,7 @@
 
 import { fail } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
+import type { MemberDisk } from './disk-levels.ts';
 import type { Effect } from './effects.ts';
 import { CANDIDATE_BALLOT, CANVASS, FOLLOWER_BALLOT, INIT, NOMINATE } from './electing.ts';
 import {
@@ -23,7 +24,7 @@ import { FOLLOWING } from './following.ts';
 import type { Input, LogProgress } from './inputs.ts';
 import { problemOf } from './leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './leader-states.ts';
-import { followersInStep, leadershipTransferRules } from './leadership-transfer.ts';
+import { followerDisks, followersInStep, leadershipTransferRules } from './leadership-transfer.ts';
 import { LEADING } from './leading.ts';
 import { Member } from './member.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
@@ -57,6 +58,8 @@ export interface ConsensusView {
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that it has heard lately, and that have caught up. */
   readonly followerIdsInStep: readonly number[];
+  /** The disks of the voters among them, and of those that catch up with little room. */
+  readonly followerDisks: readonly MemberDisk[];
   /** For how long this member has led or followed; 0 during an election. */
   readonly settledMs: number;
   /** When another member was last heard, on the clock of `step`. */
@@ -176,6 +179,10 @@ export class ConsensusRules implements ConsensusView {
 
   get followerIdsInStep(): readonly number[] {
     return this.role === 'LEADER' ? followersInStep(this.#member).map(({ memberId }) => memberId) : [];
+  }
+
+  get followerDisks(): readonly MemberDisk[] {
+    return this.role === 'LEADER' ? followerDisks(this.#member) : [];
   }
 
   get settledMs(): number {

@@ -9,7 +9,9 @@
  * most one of them runs at a time. `closeLog` ends any other; of an operation that was ended that way the adapter
  * reports nothing more.
  */
+
 import type { Configuration } from './configuration.ts';
+import type { DiskLevel } from './disk-levels.ts';
 import type { MemberMessage } from './messages.ts';
 
 /** Only time has passed. The adapter sends a tick in each duty cycle, or at least every 10 ms. */
@@ -38,8 +40,7 @@ export interface LocalStatus {
   readonly type: 'localStatus';
   /** Real time since the last status. It is long if the member has waited for a processor or a disk. */
   readonly intervalMs: number;
-  /** The free disk space is below the reserve. */
-  readonly isStorageLow: boolean;
+  readonly diskLevel: DiskLevel;
   /** A client has sent this member a message since the last status. */
   readonly hasHeardClient: boolean;
   /** More of a snapshot was recorded or read back since the last status. */

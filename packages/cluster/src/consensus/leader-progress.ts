@@ -8,6 +8,7 @@
  *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
  *     its snapshot stands still, the others' are done ─▶ the same
  */
+import { DISK_OK } from './disk-levels.ts';
 import type { LocalStatus } from './inputs.ts';
 import { transferTimeoutMs, transferToFitFollower } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
@@ -47,8 +48,8 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
 }
 
 /** Why another member would lead better, if one would. */
-function weaknessOf({ asLeader, backoff, detector, isStorageLow, nowMs, peers }: Member): string | undefined {
-  if (isStorageLow) {
+function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): string | undefined {
+  if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
   // The reference does not sync by default, so its speed says nothing about the disks.
@@ -111,8 +112,8 @@ export function problemOf(member: Member): string | undefined {
   if (role.name === 'ELECTOR' && role.refusal !== undefined) {
     return role.refusal.reason;
   }
-  if (member.isStorageLow && (role.name === 'LEADER' || electionState !== 'CLOSED')) {
-    return 'the member has less free disk space than aeron.cluster.storage.reserve';
+  if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
+    return `member ${member.memberId} has less free disk space than aeron.cluster.storage.reserve`;
   }
   if (electionState === 'CANVASS') {
     return lackOfVoters(member);

@@ -10,8 +10,10 @@
  * A change of the members ends a term in the same way. The leader stores the new configuration, and is its own
  * transferee. The next election already counts the new voters. See ADR 204.
  */
+
 import { assert } from '@aeron/core/internal';
 import { replaces, votersOf } from './configuration.ts';
+import { DISK_OK, type MemberDisk } from './disk-levels.ts';
 import type { ChangeMembers, ConfigurationHeard, TransferLeadership } from './inputs.ts';
 import type { Member } from './member.ts';
 import { type LeadershipTransfer, NULL_VALUE } from './messages.ts';
@@ -161,6 +163,13 @@ export function followersInStep(member: Member): Progress[] {
       !follower.isCatchingUp &&
       follower.confirmedPosition >= log.commitPosition - settings.liveLogWindow,
   );
+}
+
+export function followerDisks(member: Member): MemberDisk[] {
+  const inStep = followersInStep(member);
+  return member.asLeader.voters
+    .filter((follower) => inStep.includes(follower) || (follower.diskLevel !== DISK_OK && isActive(member, follower)))
+    .map(({ memberId, diskLevel }) => ({ memberId, level: diskLevel }));
 }
 
 function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: Progress): boolean {

@@ -5,11 +5,13 @@
  * quorum.
  */
 
+import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
 import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
   APPEND_POSITION_CATCHUP,
+  APPEND_POSITION_DISK_SHIFT,
   APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
   APPEND_POSITION_UNFIT,
@@ -206,6 +208,7 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   follower.confirmedPosition = logPosition;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
+  follower.diskLevel = Math.min((flags >> APPEND_POSITION_DISK_SHIFT) & 3, DISK_EXHAUSTED) as DiskLevel;
   if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0 && follower.isVoter) {
     member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);
   }

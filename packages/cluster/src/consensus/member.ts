@@ -3,11 +3,13 @@
  * The state of one member, and its pending effects. The rules of each state change it through its methods. `votes` and
  * `log` guard what safety depends on; consensus-rules.ts checks the whole after each step.
  */
+
 import { assert, fail } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { Backoff } from './backoff.ts';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
 import { type Configuration, foundingConfiguration, type Voters, votersOf } from './configuration.ts';
+import { DISK_OK, type DiskLevel } from './disk-levels.ts';
 import type { Effect } from './effects.ts';
 import { FailureDetector } from './failure-detector.ts';
 import type { LocalStatus } from './inputs.ts';
@@ -47,7 +49,7 @@ export class Member {
   #isRejoining: boolean;
   #isFirstCanvass: boolean;
   #isStartup = true;
-  #isStorageLow = false;
+  #diskLevel: DiskLevel = DISK_OK;
   #nowMs = 0;
   #stateEnteredMs = 0;
   /** The time at which this state last sent its message. */
@@ -121,13 +123,13 @@ export class Member {
     return this.backoff.isPaused(this.#nowMs);
   }
 
-  get isStorageLow(): boolean {
-    return this.#isStorageLow;
+  get diskLevel(): DiskLevel {
+    return this.#diskLevel;
   }
 
   /** Another member would make a better leader. */
   get isUnfit(): boolean {
-    return this.#isStorageLow || this.backoff.hasFailedAsLeader(this.#nowMs);
+    return this.#diskLevel !== DISK_OK || this.backoff.hasFailedAsLeader(this.#nowMs);
   }
 
   /** Time since the state was entered or `onProgress` was called. */
@@ -223,11 +225,11 @@ export class Member {
     this.enter('CLOSED', isLeader ? 'leads' : `follows member ${leaderMemberId}`);
   }
 
-  onLocalStatus({ hasSnapshotAdvanced, intervalMs, isStorageLow }: LocalStatus): void {
+  onLocalStatus({ hasSnapshotAdvanced, intervalMs, diskLevel }: LocalStatus): void {
     if (hasSnapshotAdvanced) {
       this.onProgress();
     }
-    this.#isStorageLow = isStorageLow;
+    this.#diskLevel = diskLevel;
     if (this.electionState === 'CLOSED') {
       this.detector.onDelay(this.#nowMs, intervalMs);
     }

@@ -25,6 +25,9 @@ export const APPEND_POSITION_UNFIT = 8;
 /** Flag of an AppendPosition: a client has sent the member a message since its last report. */
 export const APPEND_POSITION_HEARD_CLIENT = 16;
 
+/** The next two bits of the flags of an AppendPosition are the level of the member's disk. */
+export const APPEND_POSITION_DISK_SHIFT = 5;
+
 /** "This is how far my log goes." Sent while there is no leader, and by a member that looks for one. */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';
@@ -148,6 +151,8 @@ export interface LeadershipTransfer {
 /** "What do you have on your disk?" The reference does not answer. */
 export interface DiskQuery {
   readonly type: 'DiskQuery';
+  /** A member that has no room to follow the log can tell the leader only in this way. */
+  readonly isStorageLow: boolean;
   readonly correlationId: number;
   readonly memberId: number;
 }

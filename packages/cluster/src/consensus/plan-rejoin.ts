@@ -114,6 +114,18 @@ export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): Rej
   return knowsPromises && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
 
+/**
+ * Whether a member with a plan may delete its old data before it has the new. The source may fail meanwhile, so a
+ * majority without this member must have all that is committed: snapshots beyond its log prove that, as do the answers
+ * of such a majority.
+ */
+export function mayDiscardEarly({ memberIds }: Settings, { disks }: Survey, own: OwnDisk, plan: RejoinPlan): boolean {
+  const neededPosition = Math.max(own.commitPosition, plan.logPosition);
+  const holders = disks.filter(({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition);
+  const isOvertaken = own.logEnd !== undefined && plan.logPosition > own.logEnd.logPosition;
+  return isOvertaken || holders.length >= quorumSize(memberIds.length);
+}
+
 /** Whether a member may begin a repair that is not urgent: the others have a quorum, or all of them are present. */
 export function canLeaveForRepair(memberCount: number, disks: readonly Pick<PeerDisk, 'isRejoining'>[]): boolean {
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);

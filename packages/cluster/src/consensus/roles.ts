@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
+
 import type { Configuration } from './configuration.ts';
+import { DISK_OK, type DiskLevel } from './disk-levels.ts';
 import type { TransferLeadership } from './inputs.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 
@@ -65,6 +67,7 @@ export class Progress {
   /** Whether it reads that log from a replay. */
   isCatchingUp = false;
   isUnfit = false;
+  diskLevel: DiskLevel = DISK_OK;
   /** Whether it replays the log or takes a snapshot. */
   isBusy = false;
   /** The replay that lets it catch up. */

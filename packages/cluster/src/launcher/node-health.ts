@@ -19,7 +19,7 @@ import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import { CLUSTER_COUNTERS, type ClusterCounterName } from '../status/cluster-counters.ts';
-import { readProblems } from '../status/readiness.ts';
+import { readDiskWarning, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../typed/service/observer.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
@@ -32,6 +32,8 @@ const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT'
  * or has caught up with a leader, and reports no problem.
  */
 export interface NodeHealth extends Health {
+  /** Names the members whose disks are low. That leaves a member ready. */
+  readonly warning?: string;
   readonly role?: string | undefined;
   readonly moduleState?: string | undefined;
   readonly electionState?: string | undefined;
@@ -79,10 +81,12 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   }
   const electionState = enumNames(ELECTION_STATES)(read('ELECTION_STATE'));
   const problem = readProblems(counters, clusterId).join('; ');
+  const warning = readDiskWarning(counters, clusterId);
   return {
     isHealthy: true,
     isReady: electionState === 'CLOSED' && READY_STATES.includes(moduleState) && problem === '',
     ...(problem !== '' && { problem }),
+    ...(warning !== undefined && { warning }),
     role: enumNames(ROLES)(read('CLUSTER_NODE_ROLE')),
     moduleState,
     electionState,
@@ -124,6 +128,8 @@ export const MEMBER_METRICS = [
   { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
   { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
   { name: 'screened_out_messages_total', counter: 'SCREENED_OUT_MESSAGES', type: 'counter', divisor: 1 },
+  { name: 'member_disk_level', counter: 'DISK_LEVEL', type: 'gauge', divisor: 1 },
+  { name: 'disk_level', counter: 'CLUSTER_DISK_LEVEL', type: 'gauge', divisor: 1 },
 ] as const;
 
 function counterLines(counters: CountersReader, clusterId: number): string[] {

@@ -20,6 +20,7 @@ import {
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
+import { APPEND_POSITION_DISK_SHIFT } from '../consensus/messages.ts';
 import type { DigestExchange } from '../divergence/digest-exchange.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import { ControlToggle } from './base/control-toggle.ts';
@@ -113,6 +114,9 @@ export class ActiveMember {
       events.onEffect(effect);
       timeKeeper.onEffect(effect);
       extension?.onEffect(effect);
+      if (effect.type === 'electionStarted') {
+        this.#reserve.onElection();
+      }
       this.#actions.carryOut(effect);
     });
     const log = this.#createLogDependencies(dependencies, started, rules);
@@ -135,7 +139,7 @@ export class ActiveMember {
     const backups = new BackupRequests(sessions);
     this.#routeMessages(dependencies, started, { events, timeKeeper, backups });
     this.#leaderWork = new LeaderWork(sessions);
-    this.#reserve = new StorageReserve(shared, trySnapshot);
+    this.#reserve = new StorageReserve(log, { view, admission: this.#clients.admission, trySnapshot });
     const status = new StatusDisplay(log, view);
     const nodeControl = new NodeControl(shared, started.archive);
     const clients = this.#clients;
@@ -211,13 +215,20 @@ export class ActiveMember {
         progresses.onMessage(message, this.#now.ns);
         survey.onMessage(message);
         submit(message);
+        if (message.type === 'AppendPosition' && message.flags >> APPEND_POSITION_DISK_SHIFT !== 0) {
+          this.#reserve.onLowFollower(message.followerMemberId);
+        }
       },
       reads: (message) => this.#queries.onMessage(message),
       readers: (message) => this.#clients.readers.onReadPosition(message),
-      survey: (message) =>
-        message.type === 'DiskQuery'
-          ? survey.report(message, this.#logDependencies, inbox.hasReferencePeer)
-          : survey.onMessage(message),
+      survey: (message) => {
+        if (message.type === 'DiskQuery') {
+          this.#reserve.onDiskQuery(message, this.#now.ns);
+          survey.report(message, this.#logDependencies, inbox.hasReferencePeer);
+        } else {
+          survey.onMessage(message);
+        }
+      },
       digests: (message) => this.#divergence.onMessage(message),
       backups: (message, origin) => backups.onMessage(message, origin),
       configurations: (message, origin) => configurations.onMessage(message, origin),
@@ -250,6 +261,9 @@ export class ActiveMember {
     let workCount = this.#pollTasks();
     const { isAppending } = view;
     if (isAppending) {
+      if (this.#reserve.isUndecided) {
+        this.#reserve.decide(nowNs);
+      }
       workCount += this.#reserve.isClosed ? 0 : this.#leaderWork.poll() + this.#clients.connecting.poll(nowNs);
     } else {
       workCount += reader.poll(view.pollLimit);
@@ -328,7 +342,11 @@ export class ActiveMember {
   }
 
   #pollIngress(): number {
-    const isOpen = this.view.isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
+    const { isAppending } = this.view;
+    if (isAppending && this.#reserve.isUndecided) {
+      this.#reserve.decide(this.#now.ns);
+    }
+    const isOpen = isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
     const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
     this.housekeeping.hasHeardClient ||= fragmentCount > 0;
     return fragmentCount;
@@ -400,7 +418,7 @@ class Housekeeping {
     parts.started.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);
     if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
-      this.#fileRetention.poll(nowNs, parts.reserve.isNear);
+      this.#fileRetention.poll(nowNs, parts.reserve);
     }
     parts.backups.poll(nowNs);
     parts.state.onCommit(parts.view.commitPosition);
@@ -442,8 +460,7 @@ class Housekeeping {
 
   #pollClients(nowNs: number): void {
     const { clients, maintenance, reserve, state, view } = this.#parts;
-    reserve.poll(nowNs, clients.admission.screensCalls);
-    clients.admission.isDiskFull = reserve.isReached;
+    reserve.poll(nowNs);
     maintenance.isDiskLow = reserve.isNear;
     if (reserve.isClosed) {
       state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
@@ -461,7 +478,7 @@ class Housekeeping {
   #reportStatus(nowNs: number): void {
     const { reserve, state, status, view, watch } = this.#parts;
     const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
-    const facts = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, isStorageLow: reserve.isReached };
+    const facts = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
     this.#dependencies.submit(watch.status(nowNs, facts));
     this.hasHeardClient = false;
     status.showStates();

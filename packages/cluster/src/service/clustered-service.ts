@@ -122,10 +122,10 @@ export interface ClusteredService {
    * `cluster.markRefused`, and only if the member has one service and the cluster no member of the reference. So
    * `onSessionMessage` must still check each message.
    *
-   * With `hasTypedCalls` it is also called for every message while the leader is below its storage reserve. If it
+   * With `hasTypedCalls` it is also called for every message while no majority has its storage reserve. If it
    * admits a list then, it is asked again for each call of the list.
    *
-   * @param isDiskFull whether the leader is below its storage reserve. Then admit only what frees space, or needs next
+   * @param isDiskFull whether the cluster is in that state. Then admit only what frees space, or needs next
    * to none.
    * @returns false to drop the message.
    */

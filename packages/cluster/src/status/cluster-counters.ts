@@ -279,6 +279,20 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Messages that the service has refused before the log, because they are malformed or forbidden.',
   },
+  DISK_LEVEL: {
+    typeId: 10_225,
+    label: 'Cluster member disk level',
+    kind: 'gauge',
+    owner: 'module',
+    doc: '0 if the member has its storage reserve, 1 if it has less or no room for a repair, 2 if it has next to nothing.',
+  },
+  CLUSTER_DISK_LEVEL: {
+    typeId: 10_226,
+    label: 'Cluster disk level',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'On the leader, 1 while the cluster refuses all that needs space, and 2 while it only reads and deletes. The label names the members that lack room.',
+  },
   PROBLEMS: {
     typeId: 10_230,
     label: 'Cluster problems',

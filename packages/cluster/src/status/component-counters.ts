@@ -36,6 +36,8 @@ export interface ModuleCounters {
   readonly heldBackCallers: Counter;
   readonly workAhead: Counter;
   readonly screenedOutMessages: Counter;
+  readonly diskLevel: Counter;
+  readonly clusterDiskLevel: Counter;
   readonly clientTimeouts: Counter;
   readonly maxCycleTime: Counter;
   readonly cycleTimeThresholdExceeded: Counter;
@@ -72,6 +74,8 @@ const NAMES = {
   heldBackCallers: 'HELD_BACK_CALLERS',
   workAhead: 'WORK_AHEAD',
   screenedOutMessages: 'SCREENED_OUT_MESSAGES',
+  diskLevel: 'DISK_LEVEL',
+  clusterDiskLevel: 'CLUSTER_DISK_LEVEL',
   // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;

@@ -7,7 +7,7 @@ import type { Counter } from '@aeron/client';
 import { NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
-import { CLUSTER_KEY } from './cluster-counter-details.ts';
+import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 import { CLUSTER_COUNTERS } from './cluster-counters.ts';
 
 export class Readiness {
@@ -61,4 +61,15 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
       ? problemInLabel(counters.getCounterLabel(id))
       : undefined,
   );
+}
+
+/** In the label of the counter with the level of the disks, the ids of the members that lack room follow it. */
+export const LOW_MEMBERS_MARK = ' lowMemberIds=';
+
+/** Low disks leave a member ready, because clients must reach it to delete. @returns undefined if all have room. */
+export function readDiskWarning(counters: CountersReader, clusterId: number): string | undefined {
+  const counter = findClusterCounter(counters, 'CLUSTER_DISK_LEVEL', clusterId);
+  const ids = counter && counters.getCounterLabel(counter.counterId).split(LOW_MEMBERS_MARK)[1];
+  const effect = counter?.get() ? ', so the cluster refuses all that needs space' : '';
+  return ids && `members have less free disk space than aeron.cluster.storage.reserve${effect}: memberIds=${ids}`;
 }

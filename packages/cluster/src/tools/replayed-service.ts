@@ -141,6 +141,7 @@ export class ReplayedService {
     },
     NewLeadershipTermEvent: ({ timeUnit }) => {
       this.cluster.timeUnit = timeUnitName(timeUnit);
+      this.#requests.onNewTerm();
     },
     TimerEvent: ({ correlationId, timestamp }, { position }) => {
       this.cluster.time = timestamp;

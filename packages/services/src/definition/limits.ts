@@ -28,7 +28,7 @@ const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_SHARES) as readonly (keyof MemoryLimits)[];
-const DISK_LIMIT_NAMES = ['topicDiskLength', 'deadLetterDiskLength'] as const;
+const DISK_LIMIT_NAMES = ['eventDiskLength', 'topicDiskLength', 'deadLetterDiskLength'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
 /**
@@ -56,7 +56,7 @@ export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce
       chosen(name) ?? Math.floor(Math.min(limits[name], facts.heapLength * HEAP_SHARES[name], onDisk[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
-    limits[name] = chosen(name) ?? Math.floor(defaultDiskLimits(facts)[name]);
+    limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(facts) }[name]);
   }
   return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
 }
@@ -80,13 +80,15 @@ export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitFacts, '
  * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
  * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
  */
-function defaultDiskLimits({ diskLength, reserveLength }: LimitFacts): DiskLimits {
+function defaultDiskLimits({ diskLength, reserveLength }: LimitFacts): Omit<DiskLimits, 'eventDiskLength'> {
   const keptLength = Math.min(reserveLength, (3 / 4) * diskLength);
   return { topicDiskLength: (diskLength - keptLength) / 3, deadLetterDiskLength: keptLength / 4 };
 }
 
-export function diskLimitsOf({ limits: { topicDiskLength, deadLetterDiskLength } }: Rules): DiskLimits {
-  return { topicDiskLength, deadLetterDiskLength };
+export function diskLimitsOf({
+  limits: { eventDiskLength, topicDiskLength, deadLetterDiskLength },
+}: Rules): DiskLimits {
+  return { eventDiskLength, topicDiskLength, deadLetterDiskLength };
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {

@@ -221,13 +221,11 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   readonly keyTtlMs: number;
   /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
   readonly keyMaxTtlMs: number;
-  /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
-  readonly eventDiskLength: number;
   /** Events are deleted at this age; by default never. */
   readonly eventMaxAgeMs: number;
   /**
-   * With `drop`, the default, these two limits delete the oldest events. With `refuse`, those that a named consumer
-   * lacks stay, and commands that emit are refused at `eventDiskLength`.
+   * With `drop`, the default, this age and `eventDiskLength` delete the oldest events. With `refuse`, those that a
+   * named consumer lacks stay, and commands that emit are refused at `eventDiskLength`.
    */
   readonly whenEventsFull: 'drop' | 'refuse';
 }
@@ -251,8 +249,10 @@ export interface MemoryLimits {
   readonly answerMemoryLength: number;
 }
 
-/** Further limits that an operator can change with `setLimit`. Each caller has a share of them. */
+/** Further limits that an operator can change with `setLimit`. Each caller has a share of those for topics. */
 export interface DiskLimits {
+  /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
+  readonly eventDiskLength: number;
   /**
    * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a
    * third of the first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
@@ -260,7 +260,7 @@ export interface DiskLimits {
   readonly topicDiskLength: number;
   /**
    * Bytes for the dead letters of one caller's consumers. Beyond that, a failed message stays with its consumer. The
-   * default is a quarter of the first leader's storage reserve, so that dead letters can't use up that reserve.
+   * default is a quarter of the first leader's storage reserve.
    */
   readonly deadLetterDiskLength: number;
 }

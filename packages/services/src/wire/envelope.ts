@@ -148,7 +148,7 @@ export interface ServiceStatus {
   readonly tableMemoryUsed: number;
   /** The limits that are in force, in bytes. */
   readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryLength`, number>>;
-  readonly diskLimits: Readonly<Record<`${'topic' | 'deadLetter'}DiskLength`, number>>;
+  readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskLength`, number>>;
 }
 
 /** The row of `BUILT_IN_CALLS` for each type of request that has no name in its fields. */

@@ -10,7 +10,7 @@ import { contentOf, Ledger, VALUE_LENGTH, type Write } from './ledger.ts';
 
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 export const LIVENESS_LIMIT_MS = 60_000;
-const BURST_COUNT = 16;
+const BURST_COUNT = 44;
 const RETRY_MS = 300;
 const EVENT_LENGTH = 7000;
 
@@ -54,6 +54,7 @@ export class Site {
   client!: Client;
   writeCount = 0;
   crashCount = 0;
+  readonly #topics = new Map<string, Topic>();
   readonly #connect: () => Promise<Client>;
 
   constructor({ cluster, connect }: ServiceSimulation<StorageShape>, output: readonly string[]) {
@@ -78,6 +79,7 @@ export class Site {
     if (this.client !== undefined) {
       crash(this.client);
     }
+    this.#topics.clear();
     this.client = await this.within('connecting', this.#connect());
   }
 
@@ -109,7 +111,8 @@ export class Site {
 
   /** Publishes until this much is stored, or a call fails. @returns the code of that failure. */
   async tryPublish(name: string, length: number): Promise<string | undefined> {
-    const topic = await this.open(name);
+    const topic = this.#topics.get(name) ?? (await this.open(name));
+    this.#topics.set(name, topic);
     for (let count = Math.ceil(length / VALUE_LENGTH); count > 0; count -= BURST_COUNT) {
       const codes = await Promise.all(Array.from({ length: Math.min(count, BURST_COUNT) }, () => this.#write(topic)));
       const code = codes.find((each) => each !== undefined);

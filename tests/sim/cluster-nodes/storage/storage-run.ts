@@ -44,6 +44,8 @@ const EPISODES: Readonly<Record<EpisodeName, (site: Site, operator: Operator) =>
 };
 const STEP_MS = 16;
 const CRASH_COUNT = 3;
+/** A start can wait 10 s for each mark file, and no call of the application outlasts two such starts. */
+const CRASH_DISTANCE_MS = 45_000;
 const PROPERTIES = {
   'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH),
   'aeron.cluster.snapshot.log.length': String(UNIT_LENGTH),
@@ -134,8 +136,8 @@ async function runEpisode(site: Site, operator: Operator, name: EpisodeName, has
   const { cluster } = site;
   const { nodes, random } = cluster;
   let isOver = false;
-  const crashAtRandom = async (): Promise<void> => {
-    await cluster.advance(random.nextInt(25_000));
+  const crashAtRandom = async (earliestMs: number): Promise<void> => {
+    await cluster.advance(earliestMs + random.nextInt(20_000));
     const node = (random.chance(0.5) && cluster.leader) || random.pick(nodes);
     if (!isOver && node.isRunning) {
       site.crashCount++;
@@ -145,7 +147,7 @@ async function runEpisode(site: Site, operator: Operator, name: EpisodeName, has
   site.count(name);
   await site.publish('orders', 10 * VALUE_LENGTH);
   for (let count = hasCrashes ? CRASH_COUNT : 0; count > 0; count--) {
-    void crashAtRandom();
+    void crashAtRandom((count - 1) * CRASH_DISTANCE_MS);
   }
   await EPISODES[name](site, operator);
   isOver = true;

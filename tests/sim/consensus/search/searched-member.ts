@@ -193,7 +193,7 @@ export class SearchedMember {
       this.#step({
         type: 'localStatus',
         intervalMs: 0,
-        isStorageLow: false,
+        diskLevel: 0,
         hasHeardClient: false,
         hasSnapshotAdvanced: false,
         publishedPosition: 0,

@@ -28,7 +28,11 @@ export const diskQuery = message(
   cluster,
   1001,
   'DiskQuery',
-  { correlationId: CORRELATION_ID.at(0), memberId: SENDER.at(8) },
+  {
+    correlationId: CORRELATION_ID.at(0),
+    memberId: SENDER.at(8),
+    isStorageLow: boolean32.at(12).about('The sender lacks disk space.'),
+  },
   { doc: 'A member asks another one what it has on its disk.' },
 );
 

@@ -137,7 +137,7 @@ export const screeningRequest = message(
     logPosition: i64.at(8).about('As in SessionQuery.'),
     queryId: QUERY_ID.at(16),
     isLast: boolean32.at(24).about('A long message comes in pieces.'),
-    isDiskFull: boolean32.at(28).about('The leader has reached its storage reserve.'),
+    isDiskFull: boolean32.at(28).about('No majority has its storage reserve.'),
     payload: varBytes,
   },
   { doc: 'The leading module asks its service whether a message may enter the log. It has passed the read barrier.' },

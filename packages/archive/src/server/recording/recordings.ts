@@ -16,6 +16,8 @@ import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
 
+const CLUSTER_THRESHOLD_SHARE = 1 / 16;
+
 /** A stream that a client wants to be recorded. */
 export interface RequestedRecording {
   readonly channel: string;
@@ -83,7 +85,7 @@ export class Recordings {
     if (extendedRecordingId !== undefined) {
       this.#checkExtendable(extendedRecordingId, streamId);
     }
-    this.#checkSpace();
+    this.#checkSpace(request.session.protectsRecordings);
     const uri = ChannelUri.parse(channel);
     const { rights, identity } = request;
     const owner = rights.name;
@@ -253,12 +255,16 @@ export class Recordings {
     this.#deletions.checkEndIdle(recordingId);
   }
 
-  #checkSpace(): void {
+  /** A cluster has a reserve of its own. It needs recordings to elect a leader and to delete, also on a full disk. */
+  #checkSpace(isForCluster: boolean): void {
     const { platform, config } = this.#dependencies;
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
     const usableSpace = platform.files.usableSpace(archiveDirectoryName);
-    if (usableSpace <= lowStorageSpaceThreshold) {
-      const facts = `threshold=${lowStorageSpaceThreshold} <= usableSpace=${usableSpace}`;
+    const threshold = isForCluster
+      ? Math.floor(CLUSTER_THRESHOLD_SHARE * lowStorageSpaceThreshold)
+      : lowStorageSpaceThreshold;
+    if (usableSpace <= threshold) {
+      const facts = `threshold=${threshold} <= usableSpace=${usableSpace}`;
       throw new ArchiveError('STORAGE_SPACE', `low storage ${facts}: directory=${archiveDirectoryName}`);
     }
   }

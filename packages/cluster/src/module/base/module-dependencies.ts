@@ -8,6 +8,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
+import { serviceFilesRoot } from '../../files/service-file-list.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
 import type { ModuleCounters } from '../../status/component-counters.ts';
 import type { Pauses } from '../../status/pauses.ts';
@@ -36,4 +37,13 @@ export interface ModuleDependencies {
   readonly onError: ErrorHandler;
   /** Receives notices for the operator. */
   readonly notice: (text: string) => void;
+}
+
+/** The free bytes for the archive or for the files of the services, whichever are fewer. */
+export function usableLengthOf({ config, platform: { files } }: ModuleDependencies): number {
+  const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
+  return Math.min(
+    files.usableSpace(config.storageDirectoryName ?? config.clusterDirectoryName),
+    files.kind(filesRoot) === 'none' ? Number.POSITIVE_INFINITY : files.usableSpace(filesRoot),
+  );
 }

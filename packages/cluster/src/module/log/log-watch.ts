@@ -61,10 +61,7 @@ export class LogWatch {
     return { type: 'logAppended', publishedPosition };
   }
 
-  status(
-    nowNs: number,
-    facts: Pick<LocalStatus, 'hasHeardClient' | 'hasSnapshotAdvanced' | 'isStorageLow'>,
-  ): LocalStatus {
+  status(nowNs: number, facts: Pick<LocalStatus, 'hasHeardClient' | 'hasSnapshotAdvanced' | 'diskLevel'>): LocalStatus {
     const { image } = this.#dependencies.reader;
     const { publication } = this.#dependencies.streams;
     const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;

@@ -3,12 +3,15 @@
  * Decides when the files that the services have deleted leave the disk: when no kept snapshot names them. The leader
  * takes the snapshots that this needs, also in a quiet cluster. See ADR 237.
  */
+
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { StorageReserve } from './storage-reserve.ts';
 
 const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files wait, the leader takes a snapshot after this time without one. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
-/** At a low disk it takes them at once. One that has failed is tried again after this time. */
+/** At low disks it takes them at once. It waits this long after one has failed, or if only a minority lacks room. */
 const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
@@ -27,7 +30,7 @@ export class FileRetention {
   }
 
   /** Call it while a service has deleted files on the disk. */
-  poll(nowNs: number, isDiskLow: boolean): void {
+  poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
     // A power cut could still bring back a snapshot that is being purged.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
@@ -40,16 +43,18 @@ export class FileRetention {
     if (positions.length > 0 && oldestPosition >= deletedPosition) {
       serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // the next check repeats it if it is needed
     } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
-      this.#askForSnapshot(nowNs, Math.max(0, ...positions), isDiskLow);
+      this.#askForSnapshot(nowNs, Math.max(0, ...positions), reserve);
     }
   }
 
-  #askForSnapshot(nowNs: number, snapshotPosition: number, isDiskLow: boolean): void {
+  #askForSnapshot(nowNs: number, snapshotPosition: number, reserve: StorageReserve): void {
     if (this.#waiting?.snapshotPosition !== snapshotPosition) {
       this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: false };
     }
     const lowDiskWaitNs = this.#waiting.hasAsked ? LOW_DISK_RETRY_NS : 0;
-    if (nowNs - this.#waiting.sinceNs >= (isDiskLow ? lowDiskWaitNs : SNAPSHOT_INTERVAL_NS) && this.#trySnapshot()) {
+    const usualWaitNs = reserve.lowMemberIds.length > 0 ? LOW_DISK_RETRY_NS : SNAPSHOT_INTERVAL_NS;
+    const isDiskLow = reserve.isNear || reserve.clusterLevel !== DISK_OK;
+    if (nowNs - this.#waiting.sinceNs >= (isDiskLow ? lowDiskWaitNs : usualWaitNs) && this.#trySnapshot()) {
       this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: true };
     }
   }

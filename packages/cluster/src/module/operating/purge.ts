@@ -3,6 +3,7 @@
 
 import { segmentBasePosition } from '@aeron/archive/internal';
 import { assert, type Task } from '@aeron/core/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { planRetention } from '../../consensus/plan-retention.ts';
@@ -64,7 +65,9 @@ export function* purge(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
   const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;
-  const needed = keepsLog ? 'all' : Math.min(...reports.map(({ logPosition }) => logPosition));
+  // Below its reserve, a member keeps nothing for those that can install a snapshot.
+  const awaited = isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
+  const needed = keepsLog ? 'all' : Math.min(...awaited.map(({ logPosition }) => logPosition));
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
@@ -87,7 +90,7 @@ export function* purge(
     logStartPosition: newStartPosition,
     awaitedMemberIds: keepsLog
       ? silentIds
-      : reports.filter(({ logPosition }) => logPosition < wanted).map(({ memberId }) => memberId),
+      : awaited.filter(({ logPosition }) => logPosition < wanted).map(({ memberId }) => memberId),
   };
 }
 

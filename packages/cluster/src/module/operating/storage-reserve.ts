@@ -1,70 +1,214 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Members store the same log, so their disks fill up together. A leader stops appending before that. The space that is
- * left is for elections, and for the snapshot that lets the log be purged. A service with typed calls goes on for
- * longer, because it can tell the calls that free space from those that need it. See ADR 237.
+ * Each member measures its disk, and the leader stops all growth when no majority has its reserve. A service with typed
+ * calls learns that from an entry of the log, and goes on with the calls that need no space. Any other service gets no
+ * messages meanwhile. See ADR 259.
  */
 import { AeronError } from '@aeron/core/internal';
-import { serviceFilesRoot } from '../../files/service-file-list.ts';
-import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import {
+  DISK_LEVEL_TIMER_IDS,
+  DISK_LOW,
+  DISK_OK,
+  type DiskLevel,
+  diskLevelOf,
+  type MemberDisk,
+  majorityLevelOf,
+} from '../../consensus/disk-levels.ts';
+import type { DiskQuery } from '../../consensus/messages.ts';
+import { LOW_MEMBERS_MARK } from '../../status/readiness.ts';
+import { usableLengthOf } from '../base/module-dependencies.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
 
-const CHECK_INTERVAL_NS = 100_000_000;
+const CHECK_INTERVAL_NS = 100e6;
+/** What is written between two checks comes out of the reserve. */
+const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this many reserves. */
 const WARNING_FACTOR = 2;
-/** With less than this share of the reserve, no service gets messages. */
-const FLOOR_SHARE = 1 / 4;
+/** While the others have room, a leader goes on down to this share of its reserve. It hands over meanwhile. */
+const LEADER_SHARE = 3 / 4;
+/** A member that has no room to follow says so more often than this. */
+const REPORT_LIFE_NS = 5e9;
+/** While the disks are low, a snapshot follows after this share of the reserve in the log, so that it is purged. */
+const SNAPSHOT_SHARE = 1 / 64;
+/** Or after this time, which then doubles. A follower that has missed a snapshot frees nothing until the next ones. */
+const FIRST_SNAPSHOT_WAIT_NS = 10e9;
+const SUBJECT = 'disks';
+
+interface ReserveParts {
+  readonly view: ConsensusView;
+  readonly admission: { isDiskFull: boolean; readonly screensCalls: () => boolean };
+  /** @returns false if the member does not lead, or is busy. */
+  readonly trySnapshot: () => boolean;
+}
 
 export class StorageReserve {
-  /** Whether the free space is less than twice the reserve. */
+  /** Whether this member has less than twice the reserve. */
   isNear = false;
-  isReached = false;
-  /**
-   * While true, a leader reads no ingress, and appends no timers. Otherwise the service screens each message if the
-   * reserve is reached.
-   */
+  ownLevel: DiskLevel = DISK_OK;
+  /** Only the leader knows it. */
+  clusterLevel: DiskLevel = DISK_OK;
+  /** Only the leader knows those of the others. */
+  lowMemberIds: readonly number[] = [];
+  /** While true, a leader reads no ingress, and appends no timers. */
   isClosed = false;
-  readonly #dependencies: ModuleDependencies;
+  /** While true, a leader must call `decide` before it appends anything. */
+  isUndecided = true;
+  readonly #dependencies: LogDependencies;
+  readonly #parts: ReserveParts;
+  readonly #label: string;
+  /** When each member has last said in a survey that it lacks room. */
+  readonly #reportedNsById = new Map<number, number>();
+  #usableLength = Number.POSITIVE_INFINITY;
+  #loggedLevel: DiskLevel = DISK_OK;
   #checkAtNs = Number.NEGATIVE_INFINITY;
-
-  readonly #trySnapshot: () => boolean;
   #wantsSnapshot = false;
+  #lastSnapshot = { logPosition: 0, timeNs: Number.NEGATIVE_INFINITY, waitNs: FIRST_SNAPSHOT_WAIT_NS };
 
-  /** @param trySnapshot returns false if the member does not lead, or is busy. */
-  constructor(dependencies: ModuleDependencies, trySnapshot: () => boolean) {
-    this.#trySnapshot = trySnapshot;
+  constructor(dependencies: LogDependencies, parts: ReserveParts) {
     this.#dependencies = dependencies;
+    this.#parts = parts;
+    this.#label = dependencies.counters.clusterDiskLevel.label;
   }
 
-  /** @param canScreen whether the service can decide about each message before it enters the log. */
-  poll(nowNs: number, canScreen: () => boolean): void {
-    const { config, platform, onError, notice } = this.#dependencies;
-    if (config.storageReserveLength === 0 || nowNs < this.#checkAtNs) {
+  poll(nowNs: number): void {
+    if (nowNs < this.#checkAtNs) {
       return;
     }
-    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
-    const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
-    const usableSpace = Math.min(
-      platform.files.usableSpace(config.storageDirectoryName ?? config.clusterDirectoryName),
-      platform.files.kind(filesRoot) === 'none' ? Number.POSITIVE_INFINITY : platform.files.usableSpace(filesRoot),
-    );
-    const isReached = usableSpace < config.storageReserveLength;
-    const isNear = usableSpace < WARNING_FACTOR * config.storageReserveLength;
-    const isClosed = isReached && (usableSpace < FLOOR_SHARE * config.storageReserveLength || !canScreen());
-    if ((isClosed && !this.isClosed) || (isReached && !this.isReached) || (isNear && !this.isNear)) {
-      const effect = isClosed ? 'takes no messages' : 'refuses commands that need space';
-      const problem = isReached
-        ? `the disk is nearly full, so this member ${effect} while it leads`
-        : 'the disk is filling up';
-      const facts = `usableSpace=${usableSpace} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
-      onError(new AeronError('STORAGE_SPACE', `${problem}: ${facts}`, { category: isReached ? 'ERROR' : 'WARN' }));
-      // Retention can delete only the log before a snapshot.
-      this.#wantsSnapshot = config.retentionSnapshotCount > 0;
-    } else if (this.isReached && !isReached) {
-      notice(`member ${config.clusterMemberId} has disk space again: usableSpace=${usableSpace}`);
+    if (this.#dependencies.config.storageReserveLength > 0) {
+      this.#measure();
     }
-    this.isReached = isReached;
-    this.isClosed = isClosed;
+    if (this.#parts.view.isAppending) {
+      this.decide(nowNs);
+    }
+    this.#askForSnapshot(nowNs);
+    this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
+  }
+
+  /** A follower has reported a low disk. If that is news, it must not wait for the next check. */
+  onLowFollower(memberId: number): void {
+    this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
+  }
+
+  onDiskQuery({ memberId, isStorageLow }: DiskQuery, nowNs: number): void {
+    this.#reportedNsById.set(memberId, isStorageLow ? nowNs : Number.NEGATIVE_INFINITY);
+  }
+
+  /** For the services, each term begins with disks that have room. So no leader needs to know what another has logged. */
+  onElection(): void {
+    this.#loggedLevel = DISK_OK;
+    this.isUndecided = true;
+    this.isClosed = false;
+    this.#dependencies.readiness.clear(SUBJECT);
+    this.#show(DISK_OK, []);
+  }
+
+  /** Only on a leader that appends. */
+  decide(nowNs: number): void {
+    const { config, readiness, roster } = this.#dependencies;
+    const { admission, view } = this.#parts;
+    const disks = [{ memberId: roster.memberId, level: this.ownLevel }, ...view.followerDisks];
+    const isOwnUrgent = this.#usableLength < LEADER_SHARE * config.storageReserveLength;
+    const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
+    const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
+    const isShut = level !== DISK_OK && !admission.screensCalls();
+    this.#announce(level, this.#lowIdsOf(disks, nowNs), isShut);
+    this.isUndecided = !this.#tryLog(isShut ? DISK_OK : level);
+    this.isClosed = isShut || this.isUndecided;
+    admission.isDiskFull = this.#loggedLevel !== DISK_OK;
+    if (isShut) {
+      const problem = 'the cluster takes no messages while members have less free disk space than';
+      readiness.report(SUBJECT, `${problem} aeron.cluster.storage.reserve: memberIds=${this.lowMemberIds}`);
+    } else {
+      readiness.clear(SUBJECT);
+    }
+  }
+
+  #measure(): void {
+    const { config, counters, onError, notice, roster } = this.#dependencies;
+    const usableLength = usableLengthOf(this.#dependencies);
+    const level = diskLevelOf(usableLength, config.storageReserveLength, this.ownLevel);
+    const isNear = usableLength < WARNING_FACTOR * config.storageReserveLength;
+    if (level > this.ownLevel || (isNear && !this.isNear)) {
+      const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
+      const facts = `usableSpace=${usableLength} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
+      const category = level === DISK_OK ? 'WARN' : 'ERROR';
+      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${roster.memberId} ${facts}`, { category }));
+      this.#wantsSnapshot = true;
+    } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
+      notice(`member ${roster.memberId} has disk space again: usableSpace=${usableLength}`);
+    }
+    this.#usableLength = usableLength;
+    this.ownLevel = level;
     this.isNear = isNear;
-    this.#wantsSnapshot &&= isNear && !this.#trySnapshot();
+    counters.diskLevel.set(level);
+    if (this.#parts.view.role !== 'LEADER') {
+      this.#show(DISK_OK, level === DISK_OK ? [] : [roster.memberId]);
+    }
+  }
+
+  #lowIdsOf(disks: readonly MemberDisk[], nowNs: number): number[] {
+    const ids = disks.filter(({ level }) => level !== DISK_OK).map(({ memberId }) => memberId);
+    for (const [id, reportedNs] of this.#reportedNsById) {
+      if (nowNs > reportedNs + REPORT_LIFE_NS || disks.some(({ memberId }) => memberId === id)) {
+        this.#reportedNsById.delete(id);
+      } else {
+        ids.push(id);
+      }
+    }
+    return ids.sort((a, b) => a - b);
+  }
+
+  #announce(level: DiskLevel, lowIds: readonly number[], isShut: boolean): void {
+    const { notice, onError } = this.#dependencies;
+    if (level > this.clusterLevel) {
+      const typedEffect = level === DISK_LOW ? 'refuses commands that need space' : 'can only read and delete';
+      const problem = `the disks are low, so the cluster ${isShut ? 'takes no messages' : typedEffect}`;
+      const advice = isShut ? 'Give these members more space' : 'Delete data, or give these members more space';
+      onError(new AeronError('STORAGE_SPACE', `${problem}: memberIds=${lowIds}. ${advice}`));
+    } else if (level === DISK_OK && this.clusterLevel !== DISK_OK) {
+      notice('a majority has disk space again, so the cluster takes all messages');
+    }
+    this.#wantsSnapshot ||= level > this.clusterLevel || lowIds.length > this.lowMemberIds.length;
+    this.#show(level, lowIds);
+  }
+
+  #show(level: DiskLevel, lowIds: readonly number[]): void {
+    const { clusterDiskLevel } = this.#dependencies.counters;
+    if (lowIds.join() !== this.lowMemberIds.join()) {
+      clusterDiskLevel.updateLabel(lowIds.length === 0 ? this.#label : `${this.#label}${LOW_MEMBERS_MARK}${lowIds}`);
+    }
+    clusterDiskLevel.set(level);
+    this.clusterLevel = level;
+    this.lowMemberIds = lowIds;
+  }
+
+  /** @returns false if the log has no room now. */
+  #tryLog(level: DiskLevel): boolean {
+    if (level !== this.#loggedLevel) {
+      const { clusterClock, publisher } = this.#dependencies;
+      const { leadershipTermId } = this.#parts.view;
+      const entry = { leadershipTermId, correlationId: DISK_LEVEL_TIMER_IDS[level], timestamp: clusterClock.time() };
+      this.#loggedLevel = publisher.appendTimer(entry) === undefined ? this.#loggedLevel : level;
+    }
+    return level === this.#loggedLevel;
+  }
+
+  /** Retention can delete only the log before a snapshot. */
+  #askForSnapshot(nowNs: number): void {
+    const { config } = this.#dependencies;
+    const { trySnapshot, view } = this.#parts;
+    const { logPosition, timeNs, waitNs } = this.#lastSnapshot;
+    const isLate = nowNs > timeNs + waitNs;
+    const isDue =
+      this.#loggedLevel !== DISK_OK &&
+      (view.commitPosition > logPosition + SNAPSHOT_SHARE * (config.storageReserveLength || Number.POSITIVE_INFINITY) ||
+        isLate);
+    this.#wantsSnapshot &&= this.isNear || this.lowMemberIds.length > 0;
+    if ((isDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {
+      const nextWaitNs = isLate && !this.#wantsSnapshot ? 2 * waitNs : FIRST_SNAPSHOT_WAIT_NS;
+      this.#wantsSnapshot = false;
+      this.#lastSnapshot = { logPosition: view.commitPosition, timeNs: nowNs, waitNs: nextWaitNs };
+    }
   }
 }

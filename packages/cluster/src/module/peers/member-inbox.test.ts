@@ -86,7 +86,7 @@ describe('the inbox', () => {
     expect(
       receive(
         encode('ReadHeartbeat', READ, {}),
-        encode('DiskQuery', { correlationId: 1, memberId: 1 }, {}),
+        encode('DiskQuery', { correlationId: 1, memberId: 1, isStorageLow: false }, {}),
         query.slice(0, query.capacity - 4), // as programs for the reference send it
         encode('CommitPosition', COMMIT, {}),
       ),

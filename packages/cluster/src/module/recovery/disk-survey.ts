@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks the other members what they have on their disks, and tells them what this one has. */
+
 import { isAeronError, type Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -80,6 +82,7 @@ export class DiskSurvey {
     const { changeTermId } = roster.configuration;
     // Random, because an answer to an earlier process of this member must not count.
     const correlationId = platform.host.randomInt32() >>> 0;
+    const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
     const reports = new Map<number, DiskReport>();
     let sendAtNs = platform.clock.nanoTime();
     const waitNs = this.#waitNs;
@@ -94,7 +97,7 @@ export class DiskSurvey {
         if (platform.clock.nanoTime() >= sendAtNs) {
           sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
           for (const id of others.filter((other) => !reports.has(other))) {
-            this.#links.send(id, { type: 'DiskQuery', correlationId, memberId });
+            this.#links.send(id, { type: 'DiskQuery', correlationId, memberId, isStorageLow });
           }
         }
         yield 'ASK_MEMBERS';

@@ -5,7 +5,7 @@
  *     ask the others ─▶ copy a set of snapshots ─▶ create an empty log that begins there ─▶ switch to them
  *
  * The switch is one change of the record. Before it, a restart begins again. After it, the member starts as usual, and
- * gets the rest of the log from the leader. The old recordings stay until then.
+ * gets the rest of the log from the leader. The old recordings stay until then, if there is room for them.
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -19,9 +19,17 @@ import {
   toError,
   until,
 } from '@aeron/core/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { historyText, NO_HISTORY, planRejoin, type RejoinPlan, type Survey } from '../../consensus/plan-rejoin.ts';
+import {
+  historyText,
+  mayDiscardEarly,
+  NO_HISTORY,
+  planRejoin,
+  type RejoinPlan,
+  type Survey,
+} from '../../consensus/plan-rejoin.ts';
 import {
   awaitsHistory,
   mayFound,
@@ -48,6 +56,7 @@ import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 import type { InspectedDisk } from './inspect-disk.ts';
+import { RepairRoom } from './make-room.ts';
 import { FileRepair } from './repair-files.ts';
 
 /** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
@@ -83,6 +92,13 @@ export interface Peers {
 interface NewStart {
   readonly snapshots: readonly ReportedSnapshot[];
   readonly logRecordingId?: number;
+}
+
+interface Means {
+  readonly files: FileRepair;
+  readonly room: RepairRoom;
+  /** Whether the old data may go before the new is here. */
+  readonly mayDiscard: boolean;
 }
 
 type Decision = Extract<StartPlan, { readonly historyId: number }>;
@@ -269,6 +285,7 @@ export class Installer {
   ): Task<boolean> {
     const { memberFiles } = this.#disk;
     const files = new FileRepair(this.#disk, intactFiles);
+    const room = new RepairRoom(this.#disk);
     const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
     this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' };
     const nextSurvey = this.#surveys(repairCause);
@@ -293,12 +310,13 @@ export class Installer {
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
         const plan = planRejoin(settings, { ...survey, disks }, own);
-        if (plan !== undefined && (yield* this.#carryOut(repairCause, plan, disks, historyId, files))) {
+        const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...survey, disks }, own, plan);
+        if (plan && (yield* this.#carryOut(repairCause, plan, disks, historyId, { files, room, mayDiscard }))) {
           return true;
         }
       }
       // The first survey may end before the streams to the others are connected.
-      if (repairCause.kind === 'OUTDATED' && survey.waitedMs >= settings.electionTimeoutMs) {
+      if (repairCause.kind === 'OUTDATED' && !room.hasDiscarded && survey.waitedMs >= settings.electionTimeoutMs) {
         return false;
       }
     }
@@ -315,7 +333,8 @@ export class Installer {
       if (awaitsHistory(memberFiles.record) || roster.voters.otherIds.length === 0) {
         yield* this.listen();
       }
-      if (askedNs - startNs >= PATIENCE * config.electionTimeoutNs) {
+      // A member that lacks room has said so.
+      if (askedNs - startNs >= PATIENCE * config.electionTimeoutNs && !(this.#lacksRoom && disks.length > 0)) {
         this.#explainWait(repairCause, disks);
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
@@ -330,6 +349,10 @@ export class Installer {
       const waitedMs = (askedNs - startNs) / NS_PER_MS;
       return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
     }.bind(this);
+  }
+
+  get #lacksRoom(): boolean {
+    return this.#disk.counters.diskLevel.get() !== DISK_OK;
   }
 
   /** Only a new start of the archive creates its directory and its mark file again. */
@@ -395,7 +418,7 @@ export class Installer {
     plan: RejoinPlan,
     disks: readonly DiskReport[],
     historyId: number,
-    files: FileRepair,
+    means: Means,
   ): Task<boolean> {
     const { memberFiles, platform, recordingLog } = this.#disk;
     if (repairCause.kind !== 'EMPTY') {
@@ -403,7 +426,8 @@ export class Installer {
     }
     const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(this.#disk)];
     const retiredRecordingIds = repairCause.isForeign ? [] : yield* ofCluster(this.#disk, oldIds);
-    const start = yield* this.#fetch(disks, plan.logPosition, files);
+    means.room.spareRecordingIds = means.mayDiscard && !repairCause.isForeign ? retiredRecordingIds : undefined;
+    const start = yield* this.#fetch(disks, plan.logPosition, means);
     if (start === undefined) {
       return false;
     }
@@ -432,9 +456,12 @@ export class Installer {
   }
 
   /** Position 0 has snapshots only if the log was seeded with them. */
-  *#fetch(disks: readonly DiskReport[], logPosition: number, files: FileRepair): Task<NewStart | undefined> {
+  *#fetch(disks: readonly DiskReport[], logPosition: number, { files, room }: Means): Task<NewStart | undefined> {
     const { archive, config, notice, onError, roster } = this.#disk;
     const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
+    if (!(yield* room.makeForSnapshots(logPosition))) {
+      return undefined;
+    }
     for (const source of sources) {
       const { memberId } = source;
       const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
@@ -451,9 +478,10 @@ export class Installer {
       } catch (cause) {
         const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
         onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+        yield* room.onFailedCopy(cause);
         continue;
       }
-      if (!(yield* files.complete(lists, memberId))) {
+      if (!((yield* room.makeForFiles(logPosition, lists)) && (yield* files.complete(lists, memberId)))) {
         return undefined;
       }
       const logRecordingId = yield* createLog(this.#disk, logPosition, source);

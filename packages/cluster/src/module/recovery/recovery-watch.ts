@@ -8,6 +8,8 @@ import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
 import { formatClusterMembers, formatEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { DISK_EXHAUSTED } from '../../consensus/disk-levels.ts';
+import type { DiskReport } from '../../consensus/messages.ts';
 import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
 import {
   canLeaveForRepair,
@@ -163,7 +165,11 @@ export class RecoveryWatch {
     const disks = hasStalled ? yield* this.#survey.ask() : [];
     const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
     const other = findOutOfReach(disks, end, this.#view);
-    if (other === undefined || recording.position !== this.#electionPosition || this.hasRefusedLeader) {
+    if (recording.position !== this.#electionPosition || this.hasRefusedLeader) {
+      return;
+    }
+    if (other === undefined) {
+      this.#checkRoom(disks, logPosition);
       return;
     }
     const facts = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
@@ -174,6 +180,23 @@ export class RecoveryWatch {
     if (reason !== this.#lastReason) {
       this.#lastReason = reason;
       onError(new AeronError('CLUSTER', `${reason}; no snapshot can be installed, see aeron.cluster.rejoin.enabled`));
+    }
+  }
+
+  /** A member that can record nothing never reaches the entries that would free its disk. Newer snapshots skip them. */
+  #checkRoom(disks: readonly DiskReport[], endPosition: number): void {
+    const dependencies = this.#dependencies;
+    const isOvertaken = disks.some(({ snapshots }) => snapshots.some(({ logPosition }) => logPosition > endPosition));
+    const isMixed =
+      dependencies.memberFiles.record.historyId === NO_HISTORY || disks.some((each) => each.hasReferencePeer);
+    if (
+      isOvertaken &&
+      !isMixed &&
+      dependencies.counters.diskLevel.get() === DISK_EXHAUSTED &&
+      canRepair(dependencies)
+    ) {
+      const reason = `member ${dependencies.roster.memberId} has no disk space for the log that it lacks`;
+      throw requestInstall(dependencies, { kind: 'OUTDATED', reason });
     }
   }
 

@@ -78,7 +78,7 @@ interface Part extends Load {
 export class Admission implements CostListener {
   /** Called when a message that waits may be able to go. */
   onRoom: (() => void) | undefined;
-  /** Whether the member has reached its storage reserve. The service then screens each message. */
+  /** Whether the log says that the disks are low. The service then screens each message. */
   isDiskFull = false;
   turns: Turns;
   /** The message whose way to the services is being timed. */

@@ -13,6 +13,7 @@ import {
   type TakeResult,
   withOwnHeaders,
 } from '@aeron/services/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type Work, workOfBytes } from '../../machine/budgets.ts';
 import type { Moment } from '../../machine/cluster-time.ts';
 import type { Delivery, FailureRules } from '../store/deliveries.ts';
@@ -346,7 +347,7 @@ export class SharedWork {
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskLength * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
     const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, limit);
-    return !isShareFull && (hasAllowance || !isTopicFull(dead));
+    return this.#topics.scalars.diskLevel === DISK_OK && !isShareFull && (hasAllowance || !isTopicFull(dead));
   }
 
   #wakeAt(dueMs: number): void {

@@ -43,6 +43,7 @@ export interface TopicScalars {
   lastToken: number;
   /** When the timer of the topics expires; null if it is not set. */
   topicTimerMs: number | null;
+  readonly diskLevel: number;
 }
 
 export class Topics {

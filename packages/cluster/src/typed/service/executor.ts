@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
+
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
 import { mix, mixText } from '@aeron/core/internal';
 import {
@@ -26,6 +27,7 @@ import {
   validate,
   withLimitsInForce,
 } from '@aeron/services/internal';
+import { DISK_EXHAUSTED, DISK_OK } from '../../consensus/disk-levels.ts';
 import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } from '../../machine/budgets.ts';
 import { deadlineOf, type Moment, nowMsOf } from '../../machine/cluster-time.ts';
 import type { Replies } from '../../machine/replies.ts';
@@ -45,6 +47,9 @@ const TIMER_ALLOWANCE = 1.25;
 const copier = new FrozenCopier('state');
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result');
+
+export const DISK_FULL_TEXT =
+  'the disks of the cluster are nearly full, so it takes no commands that need space. Delete data, or add space';
 
 /** The effects that a handler has requested. */
 interface Effects {
@@ -133,6 +138,9 @@ export class Executor implements TopicHost {
         this.#requireRoomForEvents();
       }
       const growthLength = tables.heapLength - heapLength + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
+      if (this.#state.scalars.diskLevel !== DISK_OK) {
+        this.#requireNoDisk(growthLength);
+      }
       if (growthLength > 0) {
         this.#requireRoomForRows(isCommand ? 1 : TIMER_ALLOWANCE);
       }
@@ -200,6 +208,25 @@ export class Executor implements TopicHost {
       return this.#unknown('commands', name).outcome;
     }
     return this.#runCheck(caller, () => this.#permittedInput(handler, input, name));
+  }
+
+  /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and emits nothing. */
+  shrinks(name: string, input: unknown, caller: string): boolean {
+    const handler = this.rules.commands.get(name);
+    const tables = this.#tables;
+    const { heapLength } = tables;
+    this.#effects = undefined;
+    tables.begin();
+    try {
+      const { code } = this.#runCheck(
+        caller,
+        () => handler && success(this.#call(handler, this.#context, input, name)),
+      );
+      const { hasEvents = false, timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
+      return code === null && !hasEvents && tables.heapLength + timerLength < heapLength;
+    } finally {
+      tables.rollBack();
+    }
   }
 
   /** Runs the permission `*`, on the leader alone. */
@@ -314,6 +341,13 @@ export class Executor implements TopicHost {
     return true;
   }
 
+  /** Rows have their own limit, and a timer that sets itself again adds only to the log. So they go on for longer. */
+  #requireNoDisk(growthLength: number): void {
+    if (this.#effects?.hasEvents || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
+      throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
+    }
+  }
+
   #requireRoomForEvents(): void {
     const { topics } = this.#state;
     const { limits } = this.rules;
@@ -422,7 +456,10 @@ export class Executor implements TopicHost {
       effects.timerLength -= this.#state.timers.find(timerId)?.heapLength ?? 0;
     }
     const cancel = (): void => this.#cluster.cancelTimer(timerId);
-    effects.actions.push(() => this.#state.timers.delete(timerId) && this.#replies.request(cancel));
+    const { postponedTimers, timers } = this.#state;
+    effects.actions.push(
+      () => timers.delete(timerId) && !postponedTimers.delete(timerId) && this.#replies.request(cancel),
+    );
     effects.hash = mix(effects.hash, timerId);
   }
 

@@ -50,6 +50,7 @@ import {
   type SetLimit,
   STATUS,
 } from '@aeron/services/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import {
   type Execution,
   type PackedOutcome,
@@ -71,11 +72,12 @@ import { applyBuiltIn, checkRequest } from '../../topics/service/built-in-comman
 import { answerBuiltIn, type QueryOrigin } from '../../topics/service/built-in-queries.ts';
 import { isNote, offerNotes, onNote } from '../../topics/service/leader-notes.ts';
 import { configureEvents } from '../../topics/service/topic-commands.ts';
-import { onTopicsTimer, setTopicsTimer, TOPICS_TIMER_ID } from '../../topics/service/topic-timer.ts';
+import { setTopicsTimer } from '../../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../../topics/service/waiting-readers.ts';
 import type { Caller, ServiceState } from '../state/service-state.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { forgotten, INVALID_MESSAGE, Screening } from './screening.ts';
+import { onTimerEvent, setDiskLevel } from './timers.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
@@ -241,16 +243,19 @@ export class Requests {
   }
 
   onTimer(timerId: number): void {
-    const [name, input] = this.#state.timers.delete(timerId) ?? [];
-    if (timerId === TOPICS_TIMER_ID) {
-      onTopicsTimer(this.#dependencies);
-    } else if (name !== undefined) {
+    onTimerEvent(this.#dependencies, timerId, (name, input) => {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
       const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
-      this.#replies.requireSuccess(execution, `the timer ${name} is dropped`);
       this.#listener.onChange();
-    }
+      return execution;
+    });
     this.#endEntry();
+  }
+
+  /** If the disks are still low, the next entry says so. A leader of the reference could never end that state. */
+  onNewTerm(): void {
+    setDiskLevel(this.#dependencies, DISK_OK);
+    this.#replies.flush();
   }
 
   onSessionClose(session: ClientSession): void {
@@ -439,7 +444,7 @@ export class Requests {
     }
     const execution = executor.apply('commands', name, input, identity);
     // After these refusals the same call may succeed later, so they do not use up a key.
-    if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED') {
+    if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED' || execution.outcome.code === 'DISK_FULL') {
       return execution;
     }
     execution.packed = packed(execution);
@@ -506,6 +511,7 @@ export class Requests {
     scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
     const declared = requireRules(this.#newest, scalars.version, scalars.outline, this.#cluster.logPosition);
     this.#dependencies.executor = new Executor(this.#dependencies, declared);
+    configureEvents(this.#dependencies);
     return { code: null, result: this.#status() };
   }
 

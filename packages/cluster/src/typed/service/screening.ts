@@ -29,13 +29,14 @@ import {
   type Request,
   STATUS,
 } from '@aeron/services/internal';
+import { DISK_EXHAUSTED } from '../../consensus/disk-levels.ts';
 import { unpacked } from '../../machine/budgets.ts';
 import { identityOf, isMember } from '../../machine/identity.ts';
 import { fullestOf, Shares, type Usage, usageText } from '../../machine/shares.ts';
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import { checkBuiltIn, checkRequest } from '../../topics/service/built-in-commands.ts';
-import type { RequestDependencies } from './executor.ts';
+import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /** How often a session may use the log without any right. A caller must be able to connect before it has one. */
 const TOLERATED_INTERVAL_NS = 1e9;
@@ -45,12 +46,9 @@ const RESERVE_SHARE = 1 / 32;
 
 export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 
-const DISK_FULL = notLogged(
-  failure(
-    'DISK_FULL',
-    "the leader's disk is nearly full, so it takes no commands that need space. Free some, or add some",
-  ),
-);
+const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
+/** These calls about consumers let retention delete. */
+const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers callers too often');
 
 /** What screening says about one request. */
@@ -119,13 +117,13 @@ export class Screening {
     // At a full disk, a list that passes is screened again call by call, and only then takes from the reserve.
     const reserveLength = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
-    for (const { id, verdict } of this.#verdictsOf(session, message)) {
+    for (const { id, request, verdict } of this.#verdictsOf(session, message)) {
       if (verdict.kind === 'query') {
         answers.push({ id, outcome: this.#answerQuery(session, verdict.request) });
       } else if (verdict.kind === 'answered' || (verdict.kind === 'tolerated' && !this.#tolerates(session, length))) {
         answers.push({ id, outcome: verdict.outcome });
       } else {
-        const outcome = isDiskFull ? this.#refusalAtFullDisk(session, verdict, reserveLength) : undefined;
+        const outcome = isDiskFull ? this.#refusalAtFullDisk(session, request, verdict, reserveLength) : undefined;
         if (outcome === undefined) {
           return true;
         }
@@ -213,9 +211,14 @@ export class Screening {
   }
 
   /** A call that needs no free disk still adds to the log, so each client has a share of the reserve for that. */
-  #refusalAtFullDisk(session: ClientSession, verdict: Verdict, length: number): Failure | undefined {
+  #refusalAtFullDisk(
+    session: ClientSession,
+    request: Request | undefined,
+    verdict: Verdict,
+    length: number,
+  ): Failure | undefined {
     const row = verdict.kind === 'entitled' ? verdict.row : undefined;
-    if (verdict.kind === 'entitled' && !verdict.isRepeat && (row === undefined || needsFreeDisk(row))) {
+    if (verdict.kind === 'entitled' && !verdict.isRepeat && this.#needsSpace(session, request, row)) {
       return DISK_FULL;
     }
     if (isMember(session)) {
@@ -224,12 +227,19 @@ export class Screening {
     const shares = row?.right === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
     const usage = shares.usageOf(identityOf(session), this.#reserveLimit);
     if (usage.used >= usage.limit) {
-      return notLogged(
-        failure('DISK_FULL', `the leader's disk is nearly full: ${usageText('reserveLogLength', usage)}`),
-      );
+      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${usageText('reserveLogLength', usage)}`));
     }
     shares.add(identityOf(session), length);
     return undefined;
+  }
+
+  #needsSpace(session: ClientSession, request: Request | undefined, row: CallRow | undefined): boolean {
+    const { executor, state } = this.#dependencies;
+    if (row === undefined) {
+      return !(request?.type === COMMAND && executor.shrinks(request.name, request.input, identityOf(session)));
+    }
+    const isConsuming = row.right === 'consume' && !FREEING_ROWS.includes(row);
+    return needsFreeDisk(row) || (isConsuming && state.scalars.diskLevel === DISK_EXHAUSTED);
   }
 
   get #reserveLimit(): number {

@@ -132,6 +132,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => requests.onSessionClose(session),
     onNewLeadershipTerm() {
+      requests.onNewTerm();
       requests.onNewLeader();
       if (state.scalars.version === 0) {
         offerFirstVersion(cluster, rules);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
+
 import { AeronError } from '@aeron/core';
 import { assert, fail } from '@aeron/core/internal';
 import {
@@ -20,6 +21,7 @@ import {
   type ServiceLimits,
   withLimitsInForce,
 } from '@aeron/services/internal';
+import { DISK_OK, type DiskLevel } from '../../consensus/disk-levels.ts';
 import { Work } from '../../machine/budgets.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../../machine/idempotency-keys.ts';
 import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../../machine/record-queue.ts';
@@ -63,6 +65,8 @@ export class ServiceState {
     diskLength: 0,
     reserveLength: 0,
     operatorLimits: {} as LimitFacts['operatorLimits'],
+    /** As the leader of this term has logged it. */
+    diskLevel: DISK_OK as DiskLevel,
     lastCallerId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
@@ -78,6 +82,8 @@ export class ServiceState {
   readonly topics: Topics;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
+  /** The ids of those that are due and wait for disk space, oldest first. */
+  readonly postponedTimers = new Set<number>();
   /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait for the first version, by session id. */
@@ -100,6 +106,7 @@ export class ServiceState {
     return writeSections([
       [['scalars'], Object.entries(this.scalars)],
       [['timers'], this.timers.frozen()],
+      [['postponedTimers'], [...this.postponedTimers].entries()],
       [['announcements'], announcements],
       [['earlyHellos'], earlyHellos],
       ...this.callers.sections(),
@@ -159,6 +166,8 @@ export class ServiceState {
           const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
           this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapLength);
         };
+      case 'postponedTimers':
+        return (_index, timerId) => this.postponedTimers.add(timerId);
       case 'announcements':
         return (memberId, [sessionId, fields]: [number, unknown]) =>
           this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });

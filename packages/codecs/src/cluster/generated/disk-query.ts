@@ -4,7 +4,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1001;
-const BLOCK_LENGTH = 12;
+const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -12,6 +12,7 @@ const SCHEMA_VERSION = 17;
 export interface DiskQueryFields {
   readonly correlationId: number;
   readonly memberId: number;
+  readonly isStorageLow: boolean;
 }
 
 /**
@@ -72,9 +73,18 @@ export class DiskQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
+  /** The sender lacks disk space. */
+  get isStorageLow(): boolean {
+    return this.buffer.getInt32(this.offset + 12) === 1;
+  }
+
+  set isStorageLow(value: boolean) {
+    this.buffer.putInt32(this.offset + 12, value ? 1 : 0);
+  }
+
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 20;
+    return 24;
   }
 
   get encodedLength(): number {
@@ -83,7 +93,7 @@ export class DiskQueryFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 12;
+    const required = 16;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -96,6 +106,7 @@ export class DiskQueryFlyweight implements SbeFlyweight {
     return {
       correlationId: this.correlationId,
       memberId: this.memberId,
+      isStorageLow: this.isStorageLow,
     };
   }
 
@@ -103,6 +114,7 @@ export class DiskQueryFlyweight implements SbeFlyweight {
   set(values: DiskQueryFields): this {
     this.correlationId = values.correlationId;
     this.memberId = values.memberId;
+    this.isStorageLow = values.isStorageLow;
     return this;
   }
 

@@ -105,7 +105,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
-  /** The leader has reached its storage reserve. */
+  /** No majority has its storage reserve. */
   get isDiskFull(): boolean {
     return this.buffer.getInt32(this.offset + 28) === 1;
   }

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member that installs snapshots keeps its old data until the switch, if it has room for both. Otherwise it first
+ * deletes what the switch would throw away. It keeps its votes and the end of its log, so it is then like a member
+ * whose snapshots are damaged. See ADR 259.
+ */
+import { ArchiveError } from '@aeron/archive';
+import { segmentBasePosition } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { AeronError, type Task, withOpenFile } from '@aeron/core/internal';
+import { DISK_LOW, DISK_OK, EXHAUSTED_SHARE } from '../../consensus/disk-levels.ts';
+import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
+import { type ModuleDependencies, usableLengthOf } from '../base/module-dependencies.ts';
+
+const SUBJECT = 'room';
+/** The archive notes a deletion on the disk before it frees anything. */
+const DELETION_LENGTH = 16 * 1024;
+
+type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+export class RepairRoom {
+  /** Then the old disk can't be used after all. */
+  hasDiscarded = false;
+  /** The member's old recordings. Undefined while the cluster may need its old data. */
+  spareRecordingIds: readonly number[] | undefined;
+  readonly #disk: Disk;
+  /** The snapshots whose files did not fit. */
+  #tooLarge: { readonly logPosition: number; readonly lists: FileLists } | undefined;
+  #isWaiting = false;
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  /** @returns false if it is no use to copy the snapshots at this position now. */
+  *makeForSnapshots(logPosition: number): Task<boolean> {
+    if (this.#tooLarge?.logPosition === logPosition) {
+      return yield* this.makeForFiles(logPosition, this.#tooLarge.lists);
+    }
+    const { storageReserveLength } = this.#disk.config;
+    if (storageReserveLength > 0 && usableLengthOf(this.#disk) < storageReserveLength) {
+      this.#disk.counters.diskLevel.set(DISK_LOW);
+      yield* this.#discardRecordings();
+    }
+    return true;
+  }
+
+  /** Only the snapshots can tell which files are still needed. So the end of one makes way, and is copied again. */
+  *onFailedCopy(error: unknown): Task<void> {
+    if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
+      if (this.hasDiscarded) {
+        this.#shortenLongestFile();
+      }
+      yield* this.#discardRecordings();
+    }
+  }
+
+  /** @returns whether these files fit. */
+  *makeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
+    const disk = this.#disk;
+    const { storageReserveLength } = disk.config;
+    const lackingLength = this.#lackingLengthOf(lists);
+    if (usableLengthOf(disk) < lackingLength + storageReserveLength && this.spareRecordingIds !== undefined) {
+      yield* this.#discardRecordings();
+      this.#deleteOtherFiles(lists);
+    }
+    // The others may be below their reserve too, and need this member to delete.
+    const neededLength = Math.ceil(lackingLength + 2 * EXHAUSTED_SHARE * storageReserveLength);
+    const fits = usableLengthOf(disk) >= neededLength;
+    this.#tooLarge = fits ? undefined : { logPosition, lists };
+    this.#report(fits, neededLength);
+    return fits;
+  }
+
+  #report(fits: boolean, neededLength: number): void {
+    const { counters, onError, readiness, roster } = this.#disk;
+    counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
+    if (fits) {
+      readiness.clear(SUBJECT);
+    } else if (!this.#isWaiting) {
+      const problem = `the disk of member ${roster.memberId} has no room for the data of the cluster`;
+      const facts = `neededLength=${neededLength} usableSpace=${usableLengthOf(this.#disk)}`;
+      const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
+      readiness.report(SUBJECT, problem);
+      onError(new AeronError('STORAGE_SPACE', `${problem}: ${facts}. ${advice}`));
+    }
+    this.#isWaiting = !fits;
+  }
+
+  #lackingLengthOf(lists: FileLists): number {
+    const { config, platform } = this.#disk;
+    let sum = 0;
+    for (const [serviceId, list] of lists.entries()) {
+      for (const { name, length } of list) {
+        const path = filePath(serviceFilesDirectory(config.servicesDirectoryName, serviceId), name);
+        sum += Math.max(0, length - (platform.files.kind(path) === 'file' ? platform.files.length(path) : 0));
+      }
+    }
+    return sum;
+  }
+
+  /** The snapshots become invalid first, so that no start after a crash loads one whose log or files are gone. */
+  *#discardRecordings(): Task<void> {
+    const { archive, notice, recordingLog, roster } = this.#disk;
+    if (this.hasDiscarded || !this.spareRecordingIds?.length) {
+      return;
+    }
+    this.hasDiscarded = true;
+    recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
+    recordingLog.sync();
+    if (usableLengthOf(this.#disk) < DELETION_LENGTH) {
+      this.#shortenLongestFile();
+    }
+    for (const recordingId of this.spareRecordingIds.toSorted((a, b) => b - a)) {
+      const log =
+        recordingId === recordingLog.terms.at(-1)?.recordingId && (yield* describeRecording(archive, recordingId));
+      if (!log) {
+        yield* purgeRecording(archive, recordingId);
+      } else if (segmentBasePosition(log, log.stopPosition) > log.startPosition) {
+        yield* purgeSegments(archive, recordingId, segmentBasePosition(log, log.stopPosition));
+      }
+    }
+    notice(`member ${roster.memberId} has deleted its old log and snapshots, to make room for those of the others`);
+  }
+
+  #shortenLongestFile(): void {
+    const {
+      config,
+      platform: { files },
+    } = this.#disk;
+    const [longest] = Array.from({ length: config.serviceCount }, (_, id) =>
+      serviceFilesDirectory(config.servicesDirectoryName, id),
+    )
+      .flatMap((directory) => Array.from(namesOnDisk(files, directory).dat, (name) => filePath(directory, name)))
+      .map((path) => ({ path, length: files.length(path) }))
+      .sort((a, b) => b.length - a.length);
+    if (longest !== undefined) {
+      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_SHARE * config.storageReserveLength);
+      withOpenFile(files, longest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
+    }
+  }
+
+  #deleteOtherFiles(lists: FileLists): void {
+    const { config, platform } = this.#disk;
+    for (const [serviceId, list] of lists.entries()) {
+      const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
+      const wanted = new Set(list.map(({ name }) => name));
+      for (const name of [...namesOnDisk(platform.files, directory).dat].filter((each) => !wanted.has(each))) {
+        platform.files.deleteFile(filePath(directory, name));
+      }
+    }
+  }
+}
