@@ -47,6 +47,7 @@ export async function interruptBackups(site: Site, operator: Operator): Promise<
     }
   }
   await operator.backUp();
+  await operator.prune(random.pick([1, 2]), random.pick([undefined, 1 + random.nextInt(100)]));
 }
 
 /** More passes through the log than the disk of a member holds. */
@@ -68,7 +69,15 @@ export async function deleteByMistake(site: Site, operator: Operator): Promise<v
   const { name } = await site.create(`precious-${site.writeCount}`);
   await site.publish(name, 20 * VALUE_LENGTH);
   await operator.backUp();
+  await site.publish(name, 3 * VALUE_LENGTH);
+  await site.cluster.awaitLeader();
+  const logPosition = site.commitPosition ?? 0;
+  const ledger = site.ledger.at(logPosition);
   await operator.deleteTopic(name);
   await site.publish('churn', site.cluster.random.pick([VALUE_LENGTH, UNIT_LENGTH, PURGING_LENGTH]));
   await operator.backUp();
+  const last = operator.points.at(-1);
+  if (last !== undefined && last.snapshotPosition <= logPosition) {
+    operator.points.splice(-1, 0, { ...last, logPosition, ledger, isEarly: true });
+  }
 }

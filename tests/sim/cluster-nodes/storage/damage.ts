@@ -11,6 +11,8 @@ type Harm = (node: SimulatedNode, path: string, offset: number) => void;
 
 /** Damage on different members is this many messages apart, and in one file. */
 const DISTANCE_COUNT = 50;
+/** A bit or a block hits at most this many messages with their batches. */
+const NEARBY_COUNT = 6;
 
 const flip: Harm = ({ disk }, path, offset) => disk.flip(path, offset + 100, 2);
 /** A write that was meant for the start of the file. */
@@ -63,6 +65,10 @@ async function damageTopic(site: Site, operator: Operator, { nodes, harms, dista
   await site.publish('churn', random.pick([1, 4, 4]) * UNIT_LENGTH);
   await cluster.advance(2500);
   await operator.awaitService();
+  const hasBackup = random.chance(0.4);
+  if (hasBackup) {
+    await operator.backUp();
+  }
   const writes = [...(site.ledger.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
   const [harm, index] = [random.pick(harms), random.nextBetween(5, 40)];
   const stopped = harm !== flip || random.chance(0.3) ? nodes : [];
@@ -77,6 +83,15 @@ async function damageTopic(site: Site, operator: Operator, { nodes, harms, dista
   await cluster.advance(random.pick([100, 3000, 8000]));
   await operator.awaitService();
   await site.publish('orders', VALUE_LENGTH);
+  const hasOtherCopy = nodes.length < cluster.nodes.length || distanceCount > 0;
+  // The members need no operator to use each other's copies.
+  const lostCount = hasOtherCopy && random.chance(0.5) ? 0 : await operator.mend(topic.name);
+  const hitCount = harm === cut || harm === lose ? writes.length : NEARBY_COUNT;
+  if (lostCount > (hasOtherCopy || hasBackup ? 0 : hitCount)) {
+    throw new Error(
+      `the damage costs too much: lostCount=${lostCount} hasOtherCopy=${hasOtherCopy} hasBackup=${hasBackup}`,
+    );
+  }
 }
 
 function harmMessage(node: SimulatedNode, serial: number, harm: Harm): void {

@@ -66,6 +66,9 @@ export async function fillSmallMember(site: Site, operator: Operator): Promise<v
   const length = cluster.random.pick([3, 8, 14]) * UNIT_LENGTH;
   await site.publish(ballast, length);
   const isNeeded = length < RESERVE_LENGTH && cluster.random.chance(0.7);
+  if (!isNeeded && cluster.random.chance(0.4)) {
+    small.fillDisk(); // another program takes the rest
+  }
   site.stop(isNeeded ? [large] : []);
   if (isNeeded) {
     await fillUp(site, ballast);

@@ -38,6 +38,13 @@ export class Ledger {
     return copy;
   }
 
+  /** A command has said that these messages are lost. */
+  giveUp(name: string, isLost: (stored: NonNullable<Write['stored']>) => boolean): void {
+    for (const write of this.topics.get(name)?.values() ?? []) {
+      write.stored = write.stored && isLost(write.stored) ? undefined : write.stored;
+    }
+  }
+
   /** Reads all topics. @throws Error if one differs; CallError if one can't be read. */
   async compare(client: Pick<TopicClient, 'topic' | 'topics'>): Promise<void> {
     const names = (await client.topics()).map(({ name }) => name);

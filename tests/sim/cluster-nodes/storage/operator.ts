@@ -20,7 +20,11 @@ const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.thresh
 
 /** A backup that was called complete. */
 export interface Point {
+  readonly id: number;
+  readonly snapshotPosition: number;
   readonly logPosition: number;
+  /** Whether the restore stops before the end of the point's log. */
+  readonly isEarly?: true;
   readonly ledger: Ledger;
   /** A disk on which the member ran well at that time. */
   readonly diskLength: number;
@@ -61,15 +65,51 @@ export class Operator {
     const usedLength = (): number => Math.max(...site.cluster.nodes.map((node) => volumeOf(node).used));
     const [answeredPosition = 0, usedBefore] = [site.commitPosition, usedLength()];
     const result = await this.#clusterTool(VAULT, [BACKUP, 'backup', this.#endpoints], {}, killAfterMs);
-    const logPosition = Number(/backup is complete.* logPosition=(\d+)/.exec(result.text)?.[1] ?? -1);
+    const line = /backup is complete.*/.exec(result.text)?.[0] ?? '';
+    const logPosition = figureOf('logPosition', line);
     if (result.isDone && logPosition < answeredPosition) {
       throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
     }
     if (logPosition >= 0) {
       const diskLength = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
-      this.points.push({ logPosition, ledger: site.ledger.at(logPosition), diskLength });
+      const [id, snapshotPosition] = [figureOf('point', line), figureOf('snapshotPosition', line)];
+      this.points.push({ id, snapshotPosition, logPosition, ledger: site.ledger.at(logPosition), diskLength });
     }
     return result;
+  }
+
+  /** The command may be killed. Each point that is still listed must restore. */
+  async prune(keepLast: number, killAfterMs?: number): Promise<void> {
+    const listIds = async (): Promise<number[]> => {
+      const { text } = await this.#clusterTool(VAULT, [BACKUP, 'list-points']);
+      return Array.from(text.matchAll(/^point=(\d+)/gm), ([, id]) => Number(id)).sort((a, b) => a - b);
+    };
+    const before = await listIds();
+    await this.#clusterTool(VAULT, [BACKUP, 'prune-points'], { keepLast }, killAfterMs);
+    this.#site.cluster.world.host(VAULT).losePower();
+    const after = await listIds();
+    const prunedIds = before.slice(0, -keepLast).filter((id) => !after.includes(id));
+    this.points = this.points.filter(({ id }) => !prunedIds.includes(id));
+  }
+
+  /** Mends a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
+  async mend(name: string): Promise<number> {
+    const { cluster, ledger } = this.#site;
+    const isDamaged = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
+    if (!(await isDamaged())) {
+      return 0;
+    }
+    for (const node of this.points.length > 0 ? cluster.nodes : []) {
+      await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'repair', this.#mountBackup(node)]);
+    }
+    const losses = await this.#topicsTool<{ firstOffset: number; nextOffset: number }>('accept-loss', name);
+    for (const { firstOffset, nextOffset } of losses) {
+      ledger.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
+    }
+    if (await isDamaged()) {
+      throw new Error(`no way back to service: the topic is damaged after accept-loss: topic=${name}`);
+    }
+    return losses.reduce((sum, { firstOffset, nextOffset }) => sum + nextOffset - firstOffset, 0);
   }
 
   follow(signal: AbortSignal): Promise<ToolResult> {
@@ -80,13 +120,14 @@ export class Operator {
   async restore(point: Point, nodes: readonly SimulatedNode[]): Promise<void> {
     const site = this.#site;
     const addresses = nodes.length < site.cluster.nodes.length ? nodes.map(({ address }) => address) : [];
+    const options = { pointId: point.id, ...(point.isEarly && { to: String(point.logPosition) }) };
     site.stop();
     site.cluster.permitLoss();
     for (const node of nodes) {
       node.wipeDisk();
       volumeOf(node).capacity = point.diskLength;
       const words = [this.#mountBackup(node), 'restore', CLUSTER_DIRECTORY, '/data/archive', ...addresses];
-      const { isDone, text } = await this.#clusterTool(node.host.name, words, { toPosition: point.logPosition });
+      const { isDone, text } = await this.#clusterTool(node.host.name, words, options);
       if (!isDone) {
         throw new Error(`restore fails: ${text}`);
       }
@@ -141,21 +182,28 @@ export class Operator {
   async #topicsTool<Row>(name: string, ...args: string[]): Promise<Row[]> {
     const site = this.#site;
     const lines: string[] = [];
-    const running = COMMANDS[name]?.run(
-      {
-        client: site.client,
-        settings: resolveSettings(toolSettings, {}),
-        isJson: true,
-        signal: new AbortController().signal,
-        nowMs: site.cluster.nowMs,
-        async *input() {},
-        print: async (printed) => void lines.push(...printed),
-        warn: (text) => site.cluster.note(text),
-      },
-      ...args,
-    );
+    const running = COMMANDS[name]
+      ?.run(
+        {
+          client: site.client,
+          settings: resolveSettings(toolSettings, {}),
+          isJson: true,
+          signal: new AbortController().signal,
+          nowMs: site.cluster.nowMs,
+          async *input() {},
+          print: async (printed) => void lines.push(...printed),
+          warn: (text) => site.cluster.note(text),
+        },
+        ...args,
+      )
+      .catch((error) => (name === 'verify' && error.code === 'MESSAGES_DAMAGED') || Promise.reject(error));
     await site.within(`aeron-topics ${name}`, running ?? Promise.reject(new Error('there is no such command')));
     site.cluster.note(`aeron-topics ${name} ${args.join(' ')}: ${lines.join(' / ')}`);
     return lines.map((line) => JSON.parse(line));
   }
+}
+
+/** @returns -1 if the text has no such figure. */
+function figureOf(name: string, text: string): number {
+  return Number(new RegExp(`\\b${name}=(\\d+)`).exec(text)?.[1] ?? -1);
 }
