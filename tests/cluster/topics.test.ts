@@ -159,13 +159,9 @@ it('a standby that joins and a restored backup have the messages and the consume
   expect(await tool(`tail trips --from start --end 5 --json --standby --peers ${standby}`)).toBe(messages);
 
   const backup = join(root, 'backup');
-  await clusterTool(
-    backup,
-    'backup',
-    self.replace(/\d+$/, (port) => String(Number(port) + 3)),
-  );
+  expect(await tool(`backup ${backup}`)).toMatch(/^0 .*backup is complete/s);
   await clusterTool(backup, 'verify-backup', '@aeron/topics');
-  await clusterTool(backup, 'restore', join(root, 'copy', 'cluster'), join(root, 'copy', 'archive'), other);
+  expect(await tool(`restore ${backup} --directory ${join(root, 'copy')} --peers ${other}`)).toMatch(/^0 /);
   serve('copy', '--self', other);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
   expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);

@@ -91,6 +91,7 @@ const NIGHTLY_STEPS = [
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
   ['topics-scale', 'npm run script -- tests/cluster/topics-scale/main.ts'],
+  ['backup-speed', 'npm run script -- tests/cluster/backup-speed/main.ts'],
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],

@@ -1,3 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For other packages of this project. Not a stable API. */
+
+export { memberAt } from './config/cluster-members.ts';
 export { servedMemberSettings } from './launcher/serve.ts';
+export { clusterToolSettings } from './tools/tool-call.ts';

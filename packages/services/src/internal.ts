@@ -36,6 +36,7 @@ export {
 } from './definition/shape.ts';
 export type { CallTransport, Envelope, RequestLimits } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
+export { VERBATIM } from './topics/messages.ts';
 export {
   BUILT_IN_CALLS,
   type BuiltInCommand,
@@ -108,6 +109,7 @@ export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
 export {
   bufferOf,
   countRecords,
+  type DecodedRecord,
   decodeRecord,
   encodeRecord,
   keyHashOf,

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Enables and disables event logging in a running process, identified by the Aeron directory of one of its drivers. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { durationInMs, nodePlatform, settingsTable, text } from '@aeron/core/internal';
+import { durationInMs, findCommand, nodePlatform, settingsTable, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
 import { callControl } from '../control/control-client.ts';
 import { CONTROL_ACTIONS, type ControlAction, type ControlAnswer } from '../control/control-messages.ts';
@@ -22,17 +22,22 @@ const settings = settingsTable({
   }),
 });
 
+const SWITCHING = { usage: '[events]', options: ['aeronDirectoryName', 'timeoutMs', 'component'] };
+const COMMANDS = {
+  on: { group: 'Switch', doc: 'Also logs these events.', ...SWITCHING },
+  set: { group: 'Switch', doc: 'Logs only these events.', ...SWITCHING },
+  off: { group: 'Switch', doc: 'Stops logging these events.', ...SWITCHING },
+  status: { group: 'Inspect', doc: 'Shows what all components log.', options: ['aeronDirectoryName', 'timeoutMs'] },
+};
+
 void runProgram({
   name: 'aeron-agent',
   description: 'Switches event logging of a running process',
   arguments: [
-    {
-      usage: '<action>',
-      doc: 'on: also log these events; set: log only these; off: stop logging these; status: show what is logged',
-      choices: CONTROL_ACTIONS,
-    },
+    { usage: '<command>', doc: 'what to do', choices: CONTROL_ACTIONS },
     { usage: '[events]', doc: 'groups, names and ids, separated by commas (default: all)' },
   ],
+  commands: COMMANDS,
   settings,
   options: {
     aeronDirectoryName: '-d, --directory <path>',
@@ -47,6 +52,7 @@ void runProgram({
   ],
   run: async (call) => {
     const [action = 'status', events = 'all'] = call.arguments;
+    findCommand(COMMANDS, action, call.arguments.slice(1));
     const { aeronDirectoryName, component, timeoutMs } = call.resolve();
     const platform = nodePlatform();
     const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));

@@ -5,7 +5,6 @@ import { createInterface, type Interface } from 'node:readline';
 import {
   AeronError,
   boolean,
-  ConfigurationError,
   duration,
   EXIT_FAILURE,
   findCommand,
@@ -63,9 +62,6 @@ void runProgram(
       const ports = nodePlatform();
       const path = ports.files.canonical(directory);
       const command = findCommand(COMMANDS, name, args);
-      if (options.dryRun && !command.hasDryRun) {
-        throw new ConfigurationError(`${name} has no dry run. Nothing was changed.`);
-      }
       if (ports.files.kind(path) !== 'directory') {
         throw new AeronError('FILE_ACCESS', `there is no such archive directory: path=${path}`);
       }

@@ -28,10 +28,6 @@ export interface ArchiveToolOptions extends RetentionLimits {
 }
 
 interface CommandRow extends CommandFacts {
-  /**
-   * Whether it honours `--dry-run`. The others refuse that option, or they would change files against the user's will.
-   */
-  readonly hasDryRun?: boolean;
   /** @returns false, or a promise of it, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }
@@ -68,6 +64,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Inspect',
     usage: '[limit]',
     doc: 'Prints recordings with their data; asks whether to continue after the given number of fragments.',
+    options: ['yes'],
     run: (call, [limit]) => dump(call, limit === undefined ? undefined : parseId(limit)),
   },
   errors: {
@@ -85,15 +82,17 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   verify: {
     group: 'Check and repair',
-    usage: '[recordingId] [-a] [--checksum <name>]',
+    usage: '[recordingId]',
     doc: 'Checks the last segment of each recording, with -a all segments; faulty recordings become INVALID.',
+    options: ['all', 'checksum', 'yes', 'force'],
     run: (call, [id], { isComplete, checksum }) =>
       verify(call, { recordingId: parseOptionalId(id), isComplete, checksum }),
   },
   checksum: {
     group: 'Check and repair',
-    usage: '<name> [recordingId] [-a]',
+    usage: '<name> [recordingId]',
     doc: 'Stores checksums in the last segment of each recording, with -a in all segments; CRC-32 or CRC-32C.',
+    options: ['all', 'force'],
     run: (call, [name = '', id], { isComplete }) =>
       addChecksums(call, { checksum: parseChecksumName(name), recordingId: parseOptionalId(id), isComplete }),
   },
@@ -101,43 +100,46 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Check and repair',
     usage: '<recordingId>',
     doc: 'Hides a recording from clients.',
+    options: ['force'],
     run: (call, [id = '']) => changeState(call, parseId(id), 'INVALID'),
   },
   'mark-valid': {
     group: 'Check and repair',
     usage: '<recordingId>',
     doc: 'Shows a hidden recording again.',
+    options: ['force'],
     run: (call, [id = '']) => changeState(call, parseId(id), 'VALID'),
   },
   retain: {
     group: 'Free disk space',
-    usage: '[--max-age <duration>] [--max-bytes <size>] [--max-count <n>] [--dry-run]',
     doc: 'Deletes the oldest data beyond the limits.',
-    hasDryRun: true,
+    options: ['maxAgeNs', 'maxBytes', 'maxCount', 'dryRun', 'yes', 'force'],
     run: (call, _args, options) => retain(call, options),
   },
   compact: {
     group: 'Free disk space',
     doc: 'Deletes recordings that are not VALID, with their files.',
+    options: ['yes', 'force'],
     run: (call) => compact(call),
   },
   'delete-orphaned-segments': {
     group: 'Free disk space',
     usage: '[recordingId]',
     doc: 'Deletes segment files before the start or after the end of their recording.',
+    options: ['yes', 'force'],
     run: (call, [id]) => deleteOrphanedSegments(call, parseOptionalId(id)),
   },
   capacity: {
     group: 'Change the catalog',
     usage: '[size]',
     doc: 'Prints the length of the catalog file, or increases it.',
+    options: ['force'],
     run: changeCapacity,
   },
   migrate: {
     group: 'Change the catalog',
-    usage: '[--dry-run]',
     doc: 'Converts a directory of an older version.',
-    hasDryRun: true,
+    options: ['dryRun', 'yes', 'force'],
     run: (call, _args, options) => migrate(call, options),
   },
   'max-entries': {

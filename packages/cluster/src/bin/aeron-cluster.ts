@@ -49,9 +49,23 @@ const settings = settingsTable({
 });
 
 const COMMANDS = {
-  node: { group: 'Run', usage: '[services...]', doc: 'Runs one node, which its settings describe.' },
-  dev: { group: 'Run', usage: '[services...]', doc: 'Runs a whole cluster on this machine.' },
-  'config doctor': { group: 'Check', doc: 'Checks the settings of a node, and the machine for it.' },
+  node: {
+    group: 'Run',
+    usage: '[services...]',
+    doc: 'Runs one node, which its settings describe.',
+    options: ['parts', 'health'],
+    onlyLogs: true,
+    run: runNode,
+  },
+  dev: {
+    group: 'Run',
+    usage: '[services...]',
+    doc: 'Runs a whole cluster on this machine.',
+    options: ['nodes', 'basePort', 'directory'],
+    onlyLogs: true,
+    run: runDevCluster,
+  },
+  'config doctor': { group: 'Check', doc: 'Checks the settings of a node, and the machine for it.', run: runDoctor },
 };
 
 type Call = ProgramCall<typeof settings>;
@@ -87,19 +101,7 @@ void runProgram({
   run: async (call) => {
     const wordCount = call.arguments[0] === 'config' ? 2 : 1;
     const command = call.arguments.slice(0, wordCount).join(' ');
-    findCommand(COMMANDS, command, call.arguments.slice(wordCount));
-    if (command !== 'config doctor' && call.has('--json')) {
-      throw new ConfigurationError(`the command ${command} prints a log, and has no such option: option=--json`);
-    }
-    switch (command) {
-      case 'dev':
-        return runDevCluster(call);
-      case 'config doctor':
-        return runDoctor(call);
-      default:
-        await answerNodeProbes(call.resolve().health, call.sources);
-        return runNode(call);
-    }
+    return findCommand(COMMANDS, command, call.arguments.slice(wordCount)).run(call);
   },
 });
 
@@ -109,7 +111,8 @@ async function runNode({
   signal,
   sources,
 }: Call): Promise<number | undefined> {
-  const { parts } = resolveOptions();
+  const { health, parts } = resolveOptions();
+  await answerNodeProbes(health, sources);
   if (parts.length === 0 || !parts.every((part) => NODE_PARTS.includes(part as NodePart))) {
     throw new ConfigurationError(
       `unknown parts of a node: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`,

@@ -30,7 +30,8 @@ void runProgram({
     'cluster-tool /data/cluster members',
     'cluster-tool /data/cluster snapshot --timeout 120s',
     'cluster-tool /data/cluster inspect ./service.mjs calls --json',
-    'cluster-tool /backups/today backup a:9003,b:9003,c:9003 --endpoint backup-host:0',
+    'cluster-tool /backups/votes backup a:9003,b:9003,c:9003 --keep-within 14d',
+    'cluster-tool /backups/votes restore /data/cluster /data/archive --to 2030-01-31T14:05:00Z',
   ],
   run: async (call) => {
     const [directory = '', command = '', ...args] = call.arguments;

@@ -85,8 +85,8 @@ export class ClusterTool {
    */
   async run(command: string, ...args: readonly string[]): Promise<number> {
     const row = findCommand(COMMANDS, command, args);
-    if (this.#call.settings.isDryRun && !['purge', 'force-new-cluster', 'prune-points'].includes(command)) {
-      throw new ConfigurationError(`only purge and force-new-cluster have a dry run: command=${command}`);
+    if (this.#call.settings.isDryRun && !row.options?.includes('isDryRun')) {
+      throw new ConfigurationError(`the command has no dry run: command=${command}`);
     }
     return await row.run(this.#call, args);
   }

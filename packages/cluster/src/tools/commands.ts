@@ -28,10 +28,11 @@ import { restore } from './restore.ts';
 import { setServiceLimit } from './set-limit.ts';
 import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
+import { type ClusterToolCall, fail, type TOOL_OPTIONS } from './tool-call.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 interface CommandRow extends CommandFacts {
+  readonly options?: readonly (keyof typeof TOOL_OPTIONS)[];
   /** @returns the exit code. */
   readonly run: (call: ClusterToolCall, args: readonly string[]) => number | Promise<number>;
 }
@@ -40,96 +41,123 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   members: {
     group: 'See the state',
     doc: 'Prints the role and the address of each member, whether it is reachable, and how far it is behind.',
+    options: ['timeoutNs'],
     run: withMark(showMembers),
   },
   'is-leader': {
     group: 'See the state',
     doc: 'Exits with 0 if the member leads, otherwise with 1.',
+    options: ['timeoutNs'],
     run: withMark(tellIfLeader),
   },
   errors: {
     group: 'See the state',
     doc: 'Prints the error logs of member, media driver and services.',
+    options: ['timeoutNs'],
     run: printErrors,
   },
-  describe: { group: 'See the state', doc: 'Prints the mark files of the member and its services.', run: describe },
-  pid: { group: 'See the state', doc: 'Prints the process id of the member or backup.', run: printPid },
+  describe: {
+    group: 'See the state',
+    doc: 'Prints the mark files of the member and its services.',
+    options: ['timeoutNs'],
+    run: describe,
+  },
+  pid: {
+    group: 'See the state',
+    doc: 'Prints the process id of the member or backup.',
+    options: ['timeoutNs'],
+    run: printPid,
+  },
   'list-members': {
     group: 'See the state',
     doc: 'Prints the leader and all members, in the format of the reference.',
+    options: ['timeoutNs'],
     run: withMark(listMembers),
   },
   'transfer-leadership': {
     group: 'Operate',
     usage: '[member-id]',
     doc: 'On the leader: transfers leadership to another member.',
+    options: ['timeoutNs'],
     run: withMark(transferLeadership),
   },
   snapshot: {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'SNAPSHOT', isAwaited: true }),
   },
   purge: {
     group: 'Operate',
     usage: '[sets-to-keep]',
     doc: 'Deletes old snapshots, and the log that no member needs.',
+    options: ['timeoutNs', 'isDryRun'],
     run: withMark(purge),
   },
   'set-limit': {
     group: 'Operate',
     usage: '<name> <size-or-default>',
     doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
+    options: ['timeoutNs'],
     run: withMark(setServiceLimit),
   },
   suspend: {
     group: 'Operate',
     doc: 'On the leader: stops appending to the log.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'SUSPEND', isAwaited: false }),
   },
   resume: {
     group: 'Operate',
     doc: 'On the leader: goes on after suspend.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'RESUME', during: 'SUSPENDED', isAwaited: true }),
   },
   shutdown: {
     group: 'Operate',
     doc: 'On the leader: all members take a snapshot and stop.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'SHUTDOWN', isAwaited: false }),
   },
   abort: {
     group: 'Operate',
     doc: 'On the leader: all members stop without a snapshot.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'ABORT', isAwaited: false }),
   },
   'add-member': {
     group: 'Change the members',
     usage: '<address> [standby]',
     doc: 'Adds a member. It votes when it has caught up, unless it is a standby.',
+    options: ['timeoutNs'],
     run: withMark(addMember),
   },
   'promote-member': {
     group: 'Change the members',
     usage: '<id-or-address>',
     doc: 'Lets a standby vote.',
+    options: ['timeoutNs'],
     run: withMark(changeMembers('promote')),
   },
   'move-member': {
     group: 'Change the members',
     usage: '<id-or-address> <new-address>',
     doc: 'Gives a member another address.',
+    options: ['timeoutNs'],
     run: withMark(changeMembers('move')),
   },
   'remove-member': {
     group: 'Change the members',
     usage: '<id-or-address>',
     doc: 'Removes a member, which then ends.',
+    options: ['timeoutNs'],
     run: withMark(changeMembers('remove')),
   },
   backup: {
     group: 'Back up and restore',
     usage: '<consensus-endpoints>',
     doc: 'Adds a restore point to the directory. It copies only what is new.',
+    options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs'],
     run: takeBackup,
   },
   'list-points': {
@@ -140,24 +168,28 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'prune-points': {
     group: 'Back up and restore',
     doc: 'Deletes old restore points. The newest always stays.',
+    options: ['keepLast', 'keepWithinMs', 'isDryRun'],
     run: prunePoints,
   },
   'verify-backup': {
     group: 'Back up and restore',
     usage: '[service...]',
     doc: 'Reads all points, or one. The services load and replay the newest in a scratch node.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
     run: verifyBackup,
   },
   restore: {
     group: 'Back up and restore',
     usage: '<new-cluster-dir> <new-archive-dir> [address...]',
     doc: 'Makes the directories of a member from a restore point. With addresses, the cluster goes on with those members.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'to'],
     run: restore,
   },
   'backup-query': {
     group: 'Back up and restore',
     usage: '[delay]',
     doc: 'Prints or sets when a ClusterBackup next asks for snapshots.',
+    options: ['timeoutNs'],
     run: withMark(backupQuery),
   },
   repair: {
@@ -169,23 +201,27 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'standby-snapshot': {
     group: 'Back up and restore',
     doc: 'On the leader: only standby nodes take a snapshot.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'STANDBY_SNAPSHOT', isAwaited: true }),
   },
   'replicate-standby-snapshot': {
     group: 'Back up and restore',
     doc: 'Makes the member copy the newest snapshot of a standby.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT', isAwaited: false }),
   },
   inspect: {
     group: 'Look inside a typed service',
     usage: '<service> [calls | tables] [name...]',
     doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
     run: inspect,
   },
   compare: {
     group: 'Look inside a typed service',
     usage: '<new-service> [deployed-service]',
     doc: 'Replays the history of a typed service with new code, and names the first difference.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
     run: compare,
   },
   'recording-log': {
@@ -207,16 +243,19 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'force-new-cluster': {
     group: 'Repair',
     doc: 'After the loss of a majority: makes this stopped member the only one of a new cluster. It can lose answered calls.',
+    options: ['timeoutNs', 'isDryRun'],
     run: withMark(forceNewCluster),
   },
   reconfigure: {
     group: 'Repair',
     doc: 'On each member: shuts the cluster down, and prepares a new log with another term length or MTU.',
+    options: ['timeoutNs'],
     run: withMark(reconfigure),
   },
   'validate-recording-log': {
     group: 'Repair',
     doc: 'Invalidates snapshots whose recordings are gone.',
+    options: ['timeoutNs'],
     run: toggle({ action: 'VALIDATE_RECORDING_LOG', isAwaited: true }),
   },
   'invalidate-latest-snapshot': {

@@ -26,7 +26,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
       const open = await openPoint(call, backup, { pointId });
       const facts = `${positionsText(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
-        call.print(`backup is readable: ${facts}; name the modules of your services to replay it`);
+        call.print(`backup is readable: ${facts}`);
       } else {
         await replayPoint(call, open, serviceModules);
         call.print(`backup is verified: ${facts} services=${serviceModules.length}`);

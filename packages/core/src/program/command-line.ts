@@ -97,6 +97,7 @@ export function parseCommandLine<T extends SettingsTable>(
       { from: 'user' },
     );
     rejectExcessArguments(command);
+    rejectForeignOptions(definition, { command, options });
   } catch (error) {
     throw error instanceof CommanderError ? new ProgramExit(error.exitCode === 0 ? EXIT_SUCCESS : EXIT_USAGE) : error;
   }
@@ -131,15 +132,25 @@ interface CreatedCommand {
 
 function createCommand(definition: CommandLineDefinition, sources: ProgramSettings): CreatedCommand {
   const { name, description, commands, versionText = `${name} <${VERSION}> git ${COMMIT}` } = definition;
-  const command = new Command(name)
+  const command: Command = new Command(name)
     .description(description)
     .configureHelp({
       // The library would wrap the list of commands anew.
       formatHelp(self, helper) {
+        const chosen = chosenCommand(definition, self.args);
+        if (chosen !== undefined) {
+          const foreign = foreignOptions(chosen.row, { command, options });
+          helper.visibleOptions = () =>
+            Help.prototype.visibleOptions.call(helper, self).filter((each) => !foreign.includes(each));
+        }
         const text = Help.prototype.formatHelp.call(helper, self, helper);
         return commands === undefined
           ? text
-          : text.replace(/^Options:/m, () => `${commandsText(commands)}\n\nOptions:`);
+          : text.replace(/^Options:/m, () =>
+              chosen === undefined
+                ? `${commandsText(commands)}\n\nEach command takes only some options. Add --help to a command to see them.\n\nOptions:`
+                : `${commandsText({ [chosen.name]: chosen.row })}\n\nOptions:`,
+            );
       },
     })
     .configureOutput({ outputError: (text, write) => write(usageErrorText(name, text)) })
@@ -178,7 +189,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     })
     .version(versionText, '-v, --version', 'prints the version')
     .helpOption('-h, --help', 'prints this help')
-    .addHelpText('after', () => trailingHelp(definition, listsAll));
+    .addHelpText('after', () => trailingHelp(definition, listsAll, chosenCommand(definition, command.args)?.name));
   return { command, options };
 }
 
@@ -204,8 +215,11 @@ function requireUnit(text: string): string {
   return text;
 }
 
-function trailingHelp(definition: CommandLineDefinition, listsAll: boolean): string {
-  const { settings, otherSettings = [], listsProperties, examples } = definition;
+function trailingHelp(definition: CommandLineDefinition, listsAll: boolean, commandName: string | undefined): string {
+  const { settings, otherSettings = [], listsProperties } = definition;
+  const examples = (definition.examples ?? []).filter(
+    (line) => commandName === undefined || `${line} `.includes(` ${commandName} `),
+  );
   const lines: string[] = [];
   if (listsProperties === true) {
     lines.push(
@@ -216,10 +230,43 @@ function trailingHelp(definition: CommandLineDefinition, listsAll: boolean): str
       helpText(settings === undefined ? otherSettings : [settings, ...otherSettings], listsAll),
     );
   }
-  if (examples !== undefined) {
+  if (examples.length > 0) {
     lines.push('', 'Examples:', ...examples.map((line) => `  ${line}`));
   }
   return lines.join('\n');
+}
+
+/** A name can have two words. For `--help`, the arguments before the command may be left out. */
+function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefinition, args: readonly string[]) {
+  const index = Math.max(
+    0,
+    rows.findIndex(({ usage }) => usage.slice(1, -1) === 'command'),
+  );
+  const names = [
+    args.slice(index, index + 2).join(' '),
+    args[index],
+    args[index]?.startsWith('-') ? args[0] : undefined,
+  ];
+  const name = names.find((each) => each !== undefined && Object.hasOwn(commands, each));
+  return name === undefined ? undefined : { name, row: commands[name] as CommandFacts };
+}
+
+function foreignOptions(row: CommandFacts, { command, options }: CreatedCommand): Option[] {
+  return [
+    ...[...options].flatMap(([key, option]) => (row.options?.includes(key) ? [] : option)),
+    ...command.options.filter(({ long }) => long === '--json' && row.onlyLogs),
+  ];
+}
+
+/** An option that a command ignores must not pass: `compact --dry-run` would look as if it changed nothing. */
+function rejectForeignOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
+  const { command } = created;
+  const chosen = chosenCommand(definition, command.args);
+  for (const option of chosen === undefined ? [] : foreignOptions(chosen.row, created)) {
+    if (command.getOptionValueSource(option.attributeName()) === 'cli') {
+      command.error(`the command ${chosen?.name} has no such option: option=${option.long ?? option.short}`);
+    }
+  }
 }
 
 /** Names the argument. The library would only tell how many there are. */

@@ -9,9 +9,13 @@ const DOC_COLUMN = 32;
 export interface CommandFacts {
   /** The task that the command belongs to. It is a heading in the help text. */
   readonly group: string;
-  /** `<name>` is required, `[name]` is optional, `[name...]` takes any number, and `[--name]` is an option. */
+  /** `<name>` is required, `[name]` is optional, and `[name...]` takes any number. */
   readonly usage?: string;
   readonly doc: string;
+  /** The settings that it reads, by their keys. The command line refuses the options of all others. See ADR 258. */
+  readonly options?: readonly string[];
+  /** Its output is a log, so it refuses `--json`. */
+  readonly onlyLogs?: boolean;
 }
 
 /** Lists the commands by task, in the order of the rows. */
@@ -41,7 +45,7 @@ export function findCommand<Row extends CommandFacts>(
     );
   }
   const { usage = '' } = row;
-  const words = (usage.match(/\[[^\]]*\]|<[^>]*>/g) ?? []).filter((word) => !word.startsWith('[-'));
+  const words: readonly string[] = usage.match(/\[[^\]]*\]|<[^>]*>/g) ?? [];
   const missing = words.filter((word) => word.startsWith('<'))[args.length];
   const excess = words.at(-1)?.includes('...') ? undefined : args[words.length];
   if (missing !== undefined || excess !== undefined) {

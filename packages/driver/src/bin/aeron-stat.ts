@@ -28,6 +28,7 @@ void runToolProgram({
   ],
   settings: aeronStatSettings,
   options: { updateMs: '-u, --update <ms>', watch: '-w, --watch <boolean>', explain: '--explain' },
+  unusedOptions: ({ explain }) => ['with --explain', ...(explain ? ['--update', '--watch'] : [])],
   run: (call, settings, args) => {
     const options = optionsOf(settings, args);
     if (settings.explain) {

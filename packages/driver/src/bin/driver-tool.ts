@@ -7,10 +7,18 @@ import { driverToolSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
 
 const COMMANDS = {
-  describe: { group: 'Inspect', doc: 'Prints the version, the process id, the start time and the last heartbeat.' },
-  alive: { group: 'Inspect', doc: 'Does the same, but fails if the driver is not running.' },
-  pid: { group: 'Inspect', doc: 'Prints only the process id.' },
-  terminate: { group: 'Control', doc: 'Asks the driver to end.' },
+  describe: {
+    group: 'Inspect',
+    doc: 'Prints the version, the process id, the start time and the last heartbeat.',
+    options: ['aeronDirectoryName', 'timeoutMs'],
+  },
+  alive: {
+    group: 'Inspect',
+    doc: 'Does the same, but fails if the driver is not running.',
+    options: ['aeronDirectoryName', 'timeoutMs'],
+  },
+  pid: { group: 'Inspect', doc: 'Prints only the process id.', options: ['aeronDirectoryName', 'timeoutMs'] },
+  terminate: { group: 'Control', doc: 'Asks the driver to end.', options: ['aeronDirectoryName', 'timeoutMs'] },
 } satisfies Record<DriverToolTask, CommandFacts>;
 
 void runToolProgram({
@@ -28,7 +36,7 @@ void runToolProgram({
   run: (call, settings, [task]) => driverTool(call, taskOf(task, settings)),
 });
 
-/** If several tasks are given, `pid` takes precedence over `terminate`, as in the reference. */
+/** `-P` and `-T` stand in for a command. `-P` takes precedence, as in the reference. */
 function taskOf(argument: string | undefined, settings: SettingsConfig<typeof driverToolSettings>): DriverToolTask {
   findCommand(COMMANDS, argument ?? 'describe', []);
   if (argument === 'pid' || settings.pid) {

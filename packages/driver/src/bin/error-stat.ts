@@ -10,6 +10,8 @@ void runToolProgram({
   description: 'Shows the distinct errors in the error log of a media driver',
   settings: errorStatSettings,
   options: { errorFileName: '-f, --file <path>', errorFileOffset: '-o, --offset <bytes>' },
+  unusedOptions: ({ errorFileName }) =>
+    errorFileName === undefined ? ['without --file', '--offset'] : ['with --file', '--timeout'],
   run: (call, { errorFileName, errorFileOffset }) =>
     errorStat(call, { file: errorFileName, fileOffset: errorFileOffset }),
 });

@@ -3,6 +3,7 @@
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
   type CommandFacts,
+  ConfigurationError,
   durationInMs,
   joinSettings,
   nodePlatform,
@@ -42,6 +43,8 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly examples?: readonly string[];
   /** False for a tool that reads a given file. It has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
+  /** For the way in which the tool was called: its name, and the options that it would ignore. They are refused. */
+  readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
   run(call: ToolCall, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
@@ -57,6 +60,11 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
     advise: (error) => adviceFor(error, nodePlatform(), directory),
     run: (call) => {
       const settings = call.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
+      const [way, ...flags] = program.unusedOptions?.(settings) ?? [];
+      const unused = flags.find((flag) => call.has(flag));
+      if (unused !== undefined) {
+        throw new ConfigurationError(`${way}, this option has no effect: option=${unused}`);
+      }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const ports = nodePlatform({ mapping: { provider: mappingProvider } });
       const found = ports.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(ports.host));

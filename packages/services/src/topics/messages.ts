@@ -65,11 +65,19 @@ export type MessageDecoder = (
   checkpoint: string | undefined,
 ) => MessageFacts;
 
+/**
+ * Stands in for a schema in the tool that copies topics. A value that is read is the whole `DecodedRecord`. A value
+ * that is published is a row of encoded records, which the cluster checks, and appends all or none.
+ */
+export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
+
 /** Without a schema, a value is its bytes, even if its producer had a schema. */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return ({ key, id, headers, value: bytes, isPacked }, offset, timeMs, checkpoint) => {
     let value: unknown = bytes;
-    if (schema !== undefined) {
+    if (schema === VERBATIM) {
+      value = { key, id, headers, value: bytes, isPacked };
+    } else if (schema !== undefined) {
       try {
         value = validate(schema, isPacked ? unpackedValue(bytes) : bytes, 'value');
       } catch (cause) {
@@ -98,6 +106,9 @@ function unpackedValue(bytes: Uint8Array): unknown {
 
 /** The record has a copy of the value. @throws CallError INVALID_INPUT. */
 export function recordOf(schema: Schema | undefined, given: unknown, { key, id, headers }: MessageOptions): Buffer {
+  if (schema === VERBATIM) {
+    return Buffer.from(plainBytes(given));
+  }
   const traceparent = activeTraceparent();
   const record = encodeRecord({
     key: key === undefined ? key : shortText('key', key),

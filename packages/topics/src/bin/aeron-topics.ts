@@ -8,18 +8,32 @@ import { CallError } from '@aeron/cluster/typed';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { connect, serve, type TopicClient } from '../server/topic-server.ts';
+import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
 import { PLACES, RIGHTS } from '../tool/texts.ts';
 import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '../tool/tool-settings.ts';
 
-const SERVE: Command = {
-  group: 'Server',
-  doc: 'Runs a member. On three machines, give each --self and --peers.',
-  options: ['self', 'directory', 'join', 'health'],
-};
-const ALL: Readonly<Record<string, Command>> = { serve: SERVE, ...COMMANDS };
+const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
-const CLIENT_OPTIONS: readonly OptionName[] = ['timeoutMs'];
+
+const ALL: Readonly<
+  Record<string, Command & { run(call: Call, name: string, args: string[]): Promise<number | undefined> }>
+> = {
+  serve: {
+    group: 'Server',
+    doc: 'Runs a member. On three machines, give each --self and --peers.',
+    options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS],
+    onlyLogs: true,
+    run: (call) => runServer(call, call.resolve()),
+  },
+  ...Object.fromEntries([
+    ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
+      name,
+      { ...row, options: [...options, ...CONNECTION_OPTIONS, 'timeoutMs'], run: runClient },
+    ]),
+    ...Object.entries(BACKUP_COMMANDS).map(([name, row]) => [name, { ...row, run: runOnBackup }]),
+  ]),
+};
 
 type Call = ProgramCall<typeof toolSettings>;
 
@@ -41,28 +55,22 @@ void runProgram({
     'aeron-topics create trips --max-age 7d --max-bytes 10g',
     'aeron-topics tail trips --from 15m --json',
     'aeron-topics reset trips mailer start',
+    'aeron-topics backup /backups/topics --keep-within 14d',
     'aeron-topics grant mailer read,consume trips --security-key-file node.key',
   ],
   isServer: process.argv.includes('serve'),
   advise: (error) => (error instanceof CallError ? [] : undefined),
   run: async (call) => {
     const [name = '', ...args] = call.arguments;
-    checkUsage(call, name, args);
-    return name === 'serve' ? runServer(call, call.resolve()) : runClient(call, name, args).catch(asUsageError);
+    return findCommand(ALL, name, args).run(call, name, args).catch(asUsageError);
   },
 });
 
-/** An option that a command ignores must not pass: `publish --max-age` would look as if it had set a limit. */
-function checkUsage(call: Call, name: string, args: readonly string[]): void {
-  const { options = [] } = findCommand(ALL, name, args);
-  const known = [...options, ...CONNECTION_OPTIONS, ...(name === 'serve' ? [] : CLIENT_OPTIONS)];
-  const foreign = Object.entries(TOOL_OPTIONS).flatMap(([key, flags]) =>
-    known.includes(key as OptionName) ? [] : flags.split(' ', 1),
+async function runOnBackup({ resolve, signal, sources, has }: Call, name: string, [path = '']: string[]) {
+  return BACKUP_COMMANDS[name]?.run(
+    { settings: resolve(), signal, properties: sources.properties, isJson: has('--json') },
+    path,
   );
-  const given = [...foreign, ...(name === 'serve' ? ['--json'] : [])].find((flag) => call.has(flag));
-  if (given !== undefined) {
-    throw new ConfigurationError(`the command ${name} has no such option: option=${given}`);
-  }
 }
 
 /** The client checks the values of some options. */
@@ -97,9 +105,17 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
   };
   const connecting = standby ? connect({ ...options, standby: peers?.[0] as string }) : connect({ ...options, peers });
   await using client = (await connecting) as TopicClient;
+  let shownMs = Date.now();
   await COMMANDS[name]?.run(
     {
       client,
+      connectTo: (others) => connect({ ...options, peers: others }),
+      showProgress(text) {
+        if (Date.now() >= shownMs + PROGRESS_INTERVAL_MS) {
+          shownMs = Date.now();
+          console.error(text);
+        }
+      },
       settings,
       isJson: has('--json'),
       signal,

@@ -18,7 +18,7 @@ import {
 } from '@aeron/cluster/typed';
 
 /** Where `serve` keeps its data, unless it is told otherwise. */
-const DEFAULT_DIRECTORY = 'aeron-topics-data';
+export const DEFAULT_DIRECTORY = 'aeron-topics-data';
 
 /** The definition of the topic server. Pass it to `simulateService` of `@aeron/cluster/testing` to test with topics. */
 export const topicService = defineService({ version: 1, topics: true });

@@ -6,6 +6,7 @@ import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import { CallError, damageAdvice, EVERY_CALLER } from '@aeron/services/internal';
 import type { TopicClient } from '../server/topic-server.ts';
+import { copyTopic } from './copy-topic.ts';
 import {
   callerTable,
   consumerTable,
@@ -40,6 +41,8 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
 
 export interface ToolCall {
   readonly client: TopicClient;
+  /** Connects to another server, with the same keys. */
+  readonly connectTo: (peers: readonly string[]) => Promise<TopicClient>;
   readonly settings: ToolSettings;
   readonly isJson: boolean;
   readonly signal: AbortSignal;
@@ -47,14 +50,16 @@ export interface ToolCall {
   /** The lines of standard input. */
   readonly input: () => AsyncIterable<string>;
   readonly print: (lines: readonly string[]) => Promise<void>;
+  /** Prints at most one line in 2 s. */
+  readonly showProgress: (text: string) => void;
   readonly warn: (text: string) => void;
 }
 
 export interface Command extends CommandFacts {
-  /** Besides those for the connection, and `--json`. */
   readonly options?: readonly OptionName[];
 }
 
+/** It also takes the options for the connection. */
 interface ClientCommand extends Command {
   run(call: ToolCall, ...args: string[]): Promise<void>;
 }
@@ -114,6 +119,23 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const topic = await open(call, name);
       const { firstOffset, nextOffset } = await topic.info({ signal });
       await printMessages(call, topic, from ?? { offset: Math.max(firstOffset, nextOffset - TAIL_COUNT) }, end);
+    },
+  },
+  copy: {
+    group: 'Messages',
+    usage: '<source-peers> <topic> [new-name]',
+    doc: 'Appends the messages of a topic on another server, such as a restored one. A second run goes on after the first.',
+    async run(call, sourcePeers, name, newName = name) {
+      await using source = await call.connectTo(sourcePeers.split(','));
+      if (name === newName && source.cluster.historyId === call.client.cluster.historyId) {
+        throw new ConfigurationError(
+          `the source is the server in --peers, so the copy needs a new name: topic=${name}`,
+        );
+      }
+      const onProgress = (offset: number, endOffset: number) =>
+        call.showProgress(`copying: offset=${offset} endOffset=${endOffset}`);
+      const count = await copyTopic({ source, target: call.client, name, newName, signal: call.signal, onProgress });
+      await show(call, [{ topic: newName, count }], () => [`copied to the topic ${newName}: count=${count}`]);
     },
   },
   lag: {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of aeron-topics. */
+
+import { clusterToolSettings } from '@aeron/cluster/internal';
 import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+
+const { catchupEndpoint, follow, isDryRun, isQuick, keepLast, keepWithinMs, pointId } = clusterToolSettings.rows;
 
 const callers = (action: string) =>
   text({
@@ -51,6 +55,14 @@ export const toolSettings = settingsTable({
     default: false,
     doc: 'Deletes topics that other callers use, or gives up messages that a member that is down may have.',
   }),
+  catchupEndpoint,
+  follow,
+  isQuick,
+  keepLast,
+  keepWithinMs,
+  isDryRun,
+  pointId,
+  to: text({ doc: 'Restores up to this time, such as 2030-01-31T14:05:00Z, or up to this log position.' }),
 });
 
 export type ToolSettings = SettingsConfig<typeof toolSettings>;
@@ -82,4 +94,12 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   typed: '--typed',
   heir: '--heir <caller>',
   force: '--force',
+  catchupEndpoint: '--endpoint <host:port>',
+  follow: '--follow',
+  isQuick: '--quick',
+  keepLast: '--keep-last <count>',
+  keepWithinMs: '--keep-within <duration>',
+  isDryRun: '--dry-run',
+  pointId: '--point <id>',
+  to: '--to <time|position>',
 };

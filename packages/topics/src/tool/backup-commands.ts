@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands of aeron-topics for restore points. They give cluster-tool the addresses and keys of this program. */
+import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
+import { memberAt } from '@aeron/cluster/internal';
+import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';
+import type { Command } from './commands.ts';
+import type { ToolSettings } from './tool-settings.ts';
+
+const GROUP = 'Backups';
+const DEFAULT_ADDRESS = 'localhost:9000';
+
+interface BackupCall extends Pick<ClusterToolOptions, 'isJson' | 'properties' | 'signal'> {
+  readonly settings: ToolSettings;
+}
+
+interface BackupCommand extends Command {
+  /** @returns the exit status. */
+  run(call: BackupCall, backupDirectory: string): Promise<number>;
+}
+
+export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
+  backup: {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Adds a restore point to the directory. It copies only what is new.',
+    options: [
+      'peers',
+      'securityKeyFile',
+      'securityPeersFile',
+      'timeoutMs',
+      'catchupEndpoint',
+      'follow',
+      'isQuick',
+      'keepLast',
+      'keepWithinMs',
+    ],
+    run({ settings, ...call }, path) {
+      const { peers = [DEFAULT_ADDRESS], securityKeyFile, securityPeersFile, timeoutMs } = settings;
+      const { catchupEndpoint, follow, isQuick, keepLast, keepWithinMs } = settings;
+      const properties = {
+        'aeron.cluster.backup.response.timeout': `${timeoutMs}ms`,
+        ...call.properties,
+        ...(securityKeyFile !== undefined && { 'aeron.security.key.file': securityKeyFile }),
+        ...(securityPeersFile !== undefined && { 'aeron.security.peers.file': securityPeersFile }),
+      };
+      const options = { ...call, properties, catchupEndpoint, follow, isQuick, keepLast, keepWithinMs };
+      return new ClusterTool(path, options).run(
+        'backup',
+        peers.map((peer) => memberAt(0, peer).consensusEndpoint).join(),
+      );
+    },
+  },
+  'list-points': {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Lists the restore points, with the times that each covers.',
+    run: ({ settings, ...call }, path) => new ClusterTool(path, call).run('list-points'),
+  },
+  'prune-points': {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Deletes old restore points. The newest always stays.',
+    options: ['keepLast', 'keepWithinMs', 'isDryRun'],
+    run({ settings, ...call }, path) {
+      const { keepLast, keepWithinMs, isDryRun } = settings;
+      return new ClusterTool(path, { ...call, keepLast, keepWithinMs, isDryRun }).run('prune-points');
+    },
+  },
+  'verify-backup': {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Reads all restore points, or one, and names those that are damaged.',
+    options: ['pointId'],
+    run: ({ settings, ...call }, path) =>
+      new ClusterTool(path, { ...call, pointId: settings.pointId }).run('verify-backup'),
+  },
+  restore: {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Fills the empty --directory of a member. --peers names all new members; by default they are those of the backup.',
+    options: ['directory', 'peers', 'pointId', 'to'],
+    run({ settings, ...call }, path) {
+      const { directory = DEFAULT_DIRECTORY, peers = [], pointId, to } = settings;
+      return new ClusterTool(path, { ...call, pointId, to }).run(
+        'restore',
+        `${directory}/cluster`,
+        `${directory}/archive`,
+        ...peers,
+      );
+    },
+  },
+};

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies the messages of a topic to another server, with their keys, headers and bytes. The last message of each batch
+ * gets its place in the source as its id. So the copy itself says how far it is, also among the messages of others.
+ */
+import type { Topic } from '@aeron/cluster/typed';
+import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/services/internal';
+import type { TopicClient } from '../server/topic-server.ts';
+
+const MAX_BATCH_COUNT = 1000;
+const MAX_BATCH_LENGTH = 256 * 1024;
+
+export interface TopicCopy {
+  readonly source: Pick<TopicClient, 'topic'>;
+  readonly target: Pick<TopicClient, 'topic'>;
+  readonly name: string;
+  readonly newName: string;
+  readonly signal: AbortSignal;
+  readonly onProgress: (offset: number, endOffset: number) => void;
+}
+
+type RecordTopic = Topic<unknown, unknown>;
+
+/** @returns the number of messages that this call has copied. */
+export async function copyTopic(copy: TopicCopy): Promise<number> {
+  const { name, newName, signal } = copy;
+  const options = { schema: VERBATIM, signal };
+  const source: RecordTopic = await copy.source.topic(name, { ...options, create: false });
+  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access, nextOffset } = await source.info({ signal });
+  const target: RecordTopic = await copy.target.topic(newName, { ...options, create: false }).catch((error) => {
+    const settings = { maxAge: maxAgeMs, maxBytes, keepUnread, duplicateWindow: duplicateWindowMs, access };
+    return error?.code === 'UNKNOWN_TOPIC'
+      ? copy.target.topic(newName, { ...options, ...settings })
+      : Promise.reject(error);
+  });
+  const prefix = `copy:${name}:`;
+  const from = (await lastId(target, prefix, signal))?.slice(prefix.length) ?? 'start';
+  let count = 0;
+  for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
+    // The ids of the source stay behind. One that it has twice, days apart, would count as a duplicate here.
+    const recordOf = (index: number, id?: string) => encodeRecord({ ...(messages[index]?.value as DecodedRecord), id });
+    const records = messages.map((_, index) => recordOf(index));
+    for (let start = 0, end = 0; start < records.length; start = end) {
+      end = batchEnd(records, start);
+      const marked = recordOf(end - 1, `${prefix}${messages[end - 1]?.checkpoint}`);
+      const last = marked.length > MAX_RECORD_LENGTH ? recordOf(end - 1) : marked;
+      // One batch at a time, so that none can pass one that fails.
+      await target.publish(Buffer.concat([...records.slice(start, end - 1), last]), { signal });
+      count += end - start;
+      copy.onProgress((messages[end - 1]?.offset ?? 0) + 1, nextOffset);
+    }
+  }
+  return count;
+}
+
+function batchEnd(records: readonly Uint8Array[], start: number): number {
+  let length = 0;
+  const fitting = records.slice(start, start + MAX_BATCH_COUNT).filter((record) => {
+    length += record.length;
+    return length <= MAX_BATCH_LENGTH;
+  });
+  return start + Math.max(1, fitting.length);
+}
+
+/** Searches from the end of the topic, in growing steps. */
+async function lastId(topic: RecordTopic, prefix: string, signal: AbortSignal): Promise<string | undefined> {
+  const { firstOffset, nextOffset } = await topic.info({ signal });
+  let found: string | undefined;
+  for (let end = nextOffset, count = 1; found === undefined && end > firstOffset; end -= count, count *= 8) {
+    const from = end - count > firstOffset ? { offset: end - count } : 'start';
+    for await (const batch of topic.readBatches({ from, end: { offset: end }, signal })) {
+      found = batch.findLast(({ id }) => id?.startsWith(prefix))?.id ?? found;
+    }
+  }
+  return found;
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Times the first backup, the second and the restore of a topic server with default settings, beside `cp` with a sync.
+ * It needs three times the size on the disk. Build the packages first:
+ *
+ *     npm run script -- tests/cluster/backup-speed/main.ts --size 5g [--directory /on/a/real/disk]
+ */
+import { execFile, spawn } from 'node:child_process';
+import { randomFillSync } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs, promisify } from 'node:util';
+import { crc32 } from 'node:zlib';
+import { bytesOf } from '@aeron/core/internal';
+import { connect } from '@aeron/topics';
+import { freeAddress } from '../../support/ports.ts';
+
+const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
+const VALUE_LENGTH = 16 * 1024;
+const WINDOW_COUNT = 256;
+const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };
+
+const { values } = parseArgs({
+  options: { size: { type: 'string', default: '1g' }, directory: { type: 'string', default: tmpdir() } },
+});
+const length = bytesOf('--size', values.size);
+const root = mkdtempSync(join(values.directory, 'aeron-backup-speed-'));
+const self = await freeAddress();
+const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: root });
+const tool = (...args: string[]) => run(process.execPath, PROGRAM, ...args, '--peers', self);
+const remove = (name: string): void => rmSync(join(root, name), { recursive: true, force: true });
+const open = () => connect({ peers: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
+let checksum = 0;
+let copyMs: number | undefined;
+
+function serve(): AsyncDisposable {
+  const args = [PROGRAM, 'serve', '--self', self, '--directory', 'member'];
+  const child = spawn(process.execPath, args, { cwd: root, stdio: 'ignore' });
+  const ended = once(child, 'close');
+  return {
+    async [Symbol.asyncDispose]() {
+      child.kill();
+      await ended;
+    },
+  };
+}
+
+/** The bytes are random, so that no two parts are equal. */
+async function publish(totalLength: number): Promise<void> {
+  await using client = await open();
+  const topic = await client.topic('bulk');
+  const value = Buffer.alloc(VALUE_LENGTH);
+  const publishOne = () => {
+    checksum = crc32(randomFillSync(value), checksum);
+    return topic.publish(value, { timeoutMs: 300_000 });
+  };
+  for (let done = 0; done < totalLength; done += WINDOW_COUNT * VALUE_LENGTH) {
+    await Promise.all(Array.from({ length: WINDOW_COUNT }, publishOne));
+  }
+}
+
+async function timed(label: string, act: () => Promise<{ readonly stdout: string }>): Promise<void> {
+  await run('sync', '-f', '.');
+  const startMs = performance.now();
+  const { stdout } = await act();
+  const ms = performance.now() - startMs;
+  copyMs ??= ms;
+  const figures = `${(ms / 1000).toFixed(1).padStart(7)} s ${(ms / copyMs).toFixed(2).padStart(6)} x cp`;
+  console.log(`${label.padEnd(32)}${figures}  ${stdout.match(/addedLength=\d+|tries again.*/g)?.join(' ') ?? ''}`);
+}
+
+try {
+  {
+    await using _server = serve();
+    await publish(length);
+    await timed(`cp and sync of ${values.size}`, () =>
+      run('sh', '-ec', 'cp -r --reflink=never member/cluster/service-files copy; sync -f copy'),
+    );
+    remove('copy');
+    for (const [way, options] of Object.entries(WAYS)) {
+      await timed(`first backup, ${way}`, () => tool('backup', way, ...options));
+    }
+    await publish(length / 100);
+    for (const [way, options] of Object.entries(WAYS)) {
+      await timed(`second backup (+1%), ${way}`, () => tool('backup', way, ...options));
+    }
+    await timed('third backup, --quick', () => tool('backup', 'local', '--quick'));
+  }
+  remove('member');
+  await timed('restore', () => tool('restore', 'network', '--directory', 'member'));
+  await using _server = serve();
+  await using client = await open();
+  let found = 0;
+  for await (const { value } of (await client.topic('bulk')).read({ end: 'now' })) {
+    found = crc32(value, found);
+  }
+  console.log(found === checksum ? 'the restored server has all messages' : 'the restored server has OTHER messages');
+  process.exitCode = found === checksum ? 0 : 1;
+} finally {
+  remove('');
+}
