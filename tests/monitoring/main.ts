@@ -54,7 +54,7 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
   AeronDiskFillsUp: { aeron_disk_free_bytes: `${50 * GIB}-100000000` },
   AeronSharedMemoryLow: { aeron_shared_memory_free_bytes: '1000000+0' },
   AeronServiceLimitNear: { 'aeron_service_used name="tableMemoryLength"': '90+0' },
-  AeronBackupOld: { aeron_backup_success_timestamp_seconds: '-100+0' },
+  AeronBackupOld: { aeron_backup_success_timestamp_seconds: '-93600+0' },
   AeronConsumerBehind: { 'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+60' },
   AeronDeadLetters: { 'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '1+0' },
 };

@@ -151,5 +151,8 @@ it('archive-tool refuses --dry-run for a command that would ignore it', () =>
   onStage(async (stage) => {
     const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
     const ended = await stage.start(tool, [stage.newFolder(), 'compact', '--dry-run', '--yes']).ended;
-    expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('compact has no dry run') });
+    expect(ended).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('compact has no such option: option=--dry-run'),
+    });
   }));

@@ -216,6 +216,16 @@ describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd' || n
   },
 );
 
+it('a command refuses the options of other commands, and its help leaves them out', async () => {
+  await expectUsageError(
+    'cluster-tool',
+    'DAMAGED restore NEW NEW --follow',
+    'restore has no such option: option=--follow',
+  );
+  const { stdout } = await start('cluster-tool', 'restore --help').ended;
+  expect(['--to', '--follow'].map((flag) => stdout.includes(`\n  ${flag} `))).toEqual([true, false]);
+});
+
 it('--stack-trace adds the stack to an error', async () => {
   const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
   expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);

@@ -96,10 +96,10 @@ groups:
           summary: 'The service in {{ $labels.job }} uses more than 80 % of its limit {{ $labels.name }}.'
           description: 'The warning in the output of a member says who uses it, and what to delete or which limit to raise.'
       - alert: AeronBackupOld
-        expr: 'time() - aeron_backup_success_timestamp_seconds > 900 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
+        expr: 'time() - aeron_backup_success_timestamp_seconds > 26 * 3600 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
         labels: { severity: critical }
         annotations:
-          summary: 'The last successful backup on {{ $labels.instance }} is more than 15 minutes old, or there has been none.'
+          summary: 'The last successful backup on {{ $labels.instance }} is more than 26 hours old, or there has been none.'
           description: 'Run the backup command by hand, and read its error.'
   - name: aeron-topics
     rules:

@@ -15,10 +15,12 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { bytesOf } from '@aeron/core/internal';
-import { connect } from '@aeron/topics';
 import { freeAddress } from '../../support/ports.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
+/** The built package, because the threads of its driver can't load TypeScript. */
+const BUILT = new URL('../../../packages/topics/dist/index.js', import.meta.url);
+const { connect }: typeof import('@aeron/topics') = await import(BUILT.href);
 const VALUE_LENGTH = 16 * 1024;
 const WINDOW_COUNT = 256;
 const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };

@@ -132,7 +132,16 @@ it(
       await using backup = await ClusterBackup.launch({ ...options, credentialsSupplier });
       await follow(stage, directory, async () => `${backup.state}:${backup.logPosition}`);
     }
-    await restore(stage, directory, 'reference');
+    expect(await clusterTool([directory, 'verify-backup', SERVICE])).toMatch(/^0 /);
+    const lines: string[] = [];
+    const points = new ClusterTool(`${directory}-points`, {
+      credentials: { credentialsSupplier },
+      print: (line) => lines.push(line),
+    });
+    await points.run('backup', endpoints);
+    await points.run('backup', endpoints);
+    expect(lines.join()).toMatch(/backup is complete.* point=2 /);
+    await restore(stage, `${directory}-points`, 'reference');
   },
   LIMIT_MS,
 );

@@ -2,10 +2,9 @@
 /**
  * Takes points from one member, until something fails. See ADR 257.
  *
- *     query ─▶ snapshots ─▶ files ─▶ check ─▶ manifest
- *          └─▶ log ────────────────┘
+ *     query ─▶ snapshots ─▶ log ─▶ files ─▶ check ─▶ manifest
  *
- * The log begins to flow first, because the member purges it soonest.
+ * The log comes before the files, because the member purges it sooner. A following backup lets it flow on.
  */
 import type { RecordingDescriptor } from '@aeron/archive';
 import { messagesOf } from '@aeron/archive/internal';
@@ -97,8 +96,9 @@ export class PointTaker {
     yield* this.#setGoal();
     this.#previous = yield* this.#continuedPoint();
     dependencies.progress.begin('backing up');
+    const snapshots = yield* this.#copySnapshots();
     yield* this.#startLog();
-    this.#base = yield* this.#copyBase();
+    this.#base = yield* this.#copyBase(snapshots);
     const point = yield* this.#complete(this.#base, true);
     dependencies.progress.end();
     return point;
@@ -115,7 +115,7 @@ export class PointTaker {
         throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
-        this.#base = yield* this.#copyBase();
+        this.#base = yield* this.#copyBase(yield* this.#copySnapshots());
       }
     }
     yield* this.#setGoal();
@@ -222,15 +222,15 @@ export class PointTaker {
     return { recordingId, replayChannel: config.catchupChannel, replayStreamId: config.logStreamId };
   }
 
-  *#copyBase(): Task<Base> {
+  *#copyBase(snapshots: readonly PointSnapshot[]): Task<Base> {
     const dependencies = this.#dependencies;
-    const snapshots = yield* this.#copySnapshots();
     yield* dependencies.backup.parts.flush();
     const reader = new PointReader(dependencies.backup.parts, snapshots);
     dependencies.progress.expect(lengthOf(reader.fileLists.flat()));
     const sources = new MemberSources(dependencies, this.#archive, this.#source, reader.fileLists);
     this.#fileSources = sources;
     try {
+      yield* this.#reachGoal(); // on a slow link, the log would let the reads of files time out
       return {
         snapshots,
         reader,
@@ -276,11 +276,15 @@ export class PointTaker {
     return snapshots;
   }
 
-  *#complete({ snapshots, files, reader }: Base, checksAll: boolean): Task<RestorePoint> {
-    const { backup, config } = this.#dependencies;
-    const { configuration, response } = this.#source;
+  #reachGoal(): Task<void> {
     const stalled = 'the log does not arrive, or the member has no majority that commits it:';
-    yield* this.#log.reach(this.#goal.position, config.progressTimeoutNs, stalled);
+    return this.#log.reach(this.#goal.position, this.#dependencies.config.progressTimeoutNs, stalled);
+  }
+
+  *#complete({ snapshots, files, reader }: Base, checksAll: boolean): Task<RestorePoint> {
+    const { backup } = this.#dependencies;
+    const { configuration, response } = this.#source;
+    yield* this.#reachGoal();
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);

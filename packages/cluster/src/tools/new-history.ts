@@ -30,7 +30,12 @@ export function prepareHistory(
   files.change({ ...forgotten, origin: { sourceId, founderDiskIds: [] }, configuration }, editLog);
 }
 
-export function describeHistory({ print }: ClusterToolCall, { configuration, logPosition }: NewHistory): void {
+/** @param old the members of a backup. A cluster at other addresses may be a copy that runs beside them. */
+export function describeHistory(
+  { print }: ClusterToolCall,
+  { configuration, logPosition }: NewHistory,
+  old = configuration,
+): void {
   const addresses = configuration.members.flatMap((each) => (each.role === 'voter' ? addressOf(memberWith(each)) : []));
   const start =
     addresses.length === 1
@@ -41,7 +46,9 @@ export function describeHistory({ print }: ClusterToolCall, { configuration, log
     `Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
   );
   print('Consumers that have read lost events get HISTORY_CHANGED.');
+  const isElsewhere = old.members.every((each) => !addresses.includes(addressOf(memberWith(each))));
+  const stop = isElsewhere ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
-    'Stop all members of the old history first, and never start their directories again: they could go on serving.',
+    `${stop} all members of the old history first, and never start their directories again: they could go on serving.`,
   );
 }

@@ -33,13 +33,13 @@ export function listPoints(call: ClusterToolCall): number {
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const facts = {
       point: id,
-      time,
+      timeMs: point.timeMs,
       snapshotPosition: snapshots[0]?.logPosition ?? null,
       logPosition,
       length,
       history,
     };
-    const ranges = { fromTime, toTime, fromPosition, toPosition };
+    const ranges = { fromTimeMs: point.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
     call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...facts, ...ranges, isDamaged });
   }
   for (const id of backup.damagedIds) {

@@ -100,7 +100,7 @@ async function writeMember(
   }
   const facts = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
   call.print(`member is restored: ${positionsText(point)} ${facts}`);
-  describeHistory(call, history);
+  describeHistory(call, history, point.configuration);
   call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
 }
 

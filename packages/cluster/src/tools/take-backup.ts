@@ -191,7 +191,7 @@ function unstoppable(call: ClusterToolCall): ClusterToolCall {
 function adviceFor(error: unknown): string {
   if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
     const topics = 'For topics, aeron-topics verify names the damage, and aeron-topics accept-loss gives it up';
-    return `Start the members that are down. ${topics}. Then take a snapshot, and run the command again`;
+    return `Start the members that are down. ${topics}. After that, run cluster-tool CLUSTER_DIR snapshot on the leader, and back up again`;
   }
   return isAeronError(error, 'LOG_GAP')
     ? 'The members delete faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'

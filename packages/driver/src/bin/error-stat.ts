@@ -11,7 +11,7 @@ void runToolProgram({
   settings: errorStatSettings,
   options: { errorFileName: '-f, --file <path>', errorFileOffset: '-o, --offset <bytes>' },
   unusedOptions: ({ errorFileName }) =>
-    errorFileName === undefined ? ['without --file', '--offset'] : ['with --file', '--timeout'],
+    errorFileName === undefined ? ['without --file', '--offset'] : ['with --file', '--directory', '--timeout'],
   run: (call, { errorFileName, errorFileOffset }) =>
     errorStat(call, { file: errorFileName, fileOffset: errorFileOffset }),
 });

@@ -2,6 +2,7 @@
 /** loss-stat: shows the losses of each stream as comma-separated values. @source aeron-samples/LossStat, loss_stat.c */
 import { cncFilePath, lossReportPath, readLossReport, type StreamLoss } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { openCncFile } from './driver-files.ts';
 import { formatTimestamp, jsonLine, printable } from './text.ts';
 import { type ToolCall, textOf } from './tool-call.ts';
 
@@ -12,8 +13,13 @@ const HEADER =
  * @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver;
  * MAPPING.
  */
-export function* lossStat({ ports, directory, json }: ToolCall): Generator<string> {
+export async function* lossStat(call: ToolCall): AsyncGenerator<string> {
+  const { ports, directory, json } = call;
   const path = lossReportPath(directory);
+  if (ports.files.kind(path) === 'none') {
+    // This waits for a driver that is starting. If none comes, the error below names the report.
+    (await openCncFile(call).catch(() => undefined))?.close();
+  }
   if (ports.files.kind(path) === 'none') {
     const hasDriver = ports.files.kind(cncFilePath(directory)) !== 'none';
     throw new AeronError(hasDriver ? 'FILE_ACCESS' : 'CNC_NOT_READY', `Loss report does not exist: ${path}`);
