@@ -39,9 +39,7 @@ function declarationOf(source: ts.SourceFile, name: string): ts.Node | undefined
     const bindings = ts.isImportDeclaration(statement) ? statement.importClause?.namedBindings : undefined;
     if (bindings && ts.isNamedImports(bindings) && bindings.elements.some((each) => each.name.text === name)) {
       const path = join(dirname(source.fileName), bindings.parent.parent.moduleSpecifier.getText().slice(1, -1));
-      return TOOL_CODE.test(path) && existsSync(path)
-        ? declarationOf(sourceOf(path), name)
-        : undefined;
+      return TOOL_CODE.test(path) && existsSync(path) ? declarationOf(sourceOf(path), name) : undefined;
     }
     const declared = ts.isVariableStatement(statement) ? [...statement.declarationList.declarations] : [statement];
     const found = declared.find((each) => (each as ts.NamedDeclaration).name?.getText() === name);
@@ -71,7 +69,7 @@ function readName(node: ts.Node): string | undefined {
   }
   if (ts.isBindingElement(node)) {
     const { initializer, type } = node.parent.parent as ts.ParameterDeclaration;
-    const holder = type ?? initializer;
+    const holder = initializer ?? type;
     return holder === undefined || ts.isObjectLiteralExpression(holder) || HOLDER.test(holder.getText())
       ? (node.propertyName ?? node.name).getText()
       : undefined;

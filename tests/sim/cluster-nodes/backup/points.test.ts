@@ -203,3 +203,22 @@ it('a full disk ends a backup without harm, and a restore checks its room first'
     platform.files.usableSpace = () => 450_000;
     expect(await vault.run(RESTORE, { platform })).toMatch(/^0 .*Grants and limits/s);
   }));
+
+it('damage without a copy fails a run, and the advice leads to a point with all else', () =>
+  inVault(PURGING, async (vault, site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    leader.disk.flip(pathOf('a2'), 15_000);
+    expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR snapshot/s);
+    await site.call('give-up a2 10000 20000');
+    expect(await vault.stage.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
+    await site.fillLog();
+    await site.append('b', 100);
+    const reads = site.watch(leader, 'read');
+    await vault.backUp();
+    expect(reads).not.toContain('a1.dat'); // the failed run has copied it
+    cluster.permitLoss();
+    await vault.stage.restoreAll();
+    await cluster.until(() => leader.service.cluster?.files.length('b') === 100);
+    expect(['a', 'a1', 'a2'].map((name) => site.holes(leader, name))).toEqual(['', '', '10000-20000']);
+  }));
