@@ -34,7 +34,8 @@ function serve(name: string, ...options: string[]): void {
 }
 
 async function tool(words: string, input = ''): Promise<string> {
-  const child = new Child(PROGRAM, ['--peers', self, '--timeout', '100s', ...words.split(' ')]);
+  const timeout = words.startsWith('restore') ? [] : ['--timeout', '100s'];
+  const child = new Child(PROGRAM, ['--peers', self, ...timeout, ...words.split(' ')]);
   child.process.stdin?.end(input);
   const { code, stdout, stderr } = await child.ended;
   return `${code} ${stdout}${stderr}`;
@@ -162,7 +163,9 @@ it('a standby that joins and a restored backup have the messages and the consume
   expect(await tool(`backup ${backup}`)).toMatch(/^0 .*backup is complete/s);
   await clusterTool(backup, 'verify-backup', '@aeron/topics');
   expect(await tool(`restore ${backup} --directory ${join(root, 'copy')} --peers ${other}`)).toMatch(/^0 /);
+  const sessionId = client.cluster.session?.clusterSessionId;
   serve('copy', '--self', other);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
   expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);
+  expect(client.cluster.session?.clusterSessionId).toBe(sessionId); // the copy leaves the clients of the original alone
 });

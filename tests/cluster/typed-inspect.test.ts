@@ -180,7 +180,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
     1,
     expect.stringMatching(
-      /^no difference: calls=7 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
+      /^no difference: calls=5 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.

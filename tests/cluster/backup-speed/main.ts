@@ -18,9 +18,10 @@ import { bytesOf } from '@aeron/core/internal';
 import { freeAddress } from '../../support/ports.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
-/** The built package, because the threads of its driver can't load TypeScript. */
+/** The built packages, because the threads of a driver can't load TypeScript. */
 const BUILT = new URL('../../../packages/topics/dist/index.js', import.meta.url);
 const { connect }: typeof import('@aeron/topics') = await import(BUILT.href);
+const { MediaDriver }: typeof import('@aeron/driver') = await import(new URL('../../driver/dist/index.js', BUILT).href);
 const VALUE_LENGTH = 16 * 1024;
 const WINDOW_COUNT = 256;
 const WAYS = { local: [], network: ['-Daeron.cluster.tool.read.local.files=false'] };
@@ -34,7 +35,10 @@ const self = await freeAddress();
 const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: root });
 const tool = (...args: string[]) => run(process.execPath, PROGRAM, ...args, '--peers', self);
 const remove = (name: string): void => rmSync(join(root, name), { recursive: true, force: true });
-const open = () => connect({ peers: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
+const driver = await MediaDriver.launchEmbedded();
+const { aeronDirectoryName } = driver;
+const open = () =>
+  connect({ aeronDirectoryName, peers: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
 let checksum = 0;
 let copyMs: number | undefined;
 
@@ -102,5 +106,6 @@ try {
   console.log(found === checksum ? 'the restored server has all messages' : 'the restored server has OTHER messages');
   process.exitCode = found === checksum ? 0 : 1;
 } finally {
+  await driver.close();
   remove('');
 }

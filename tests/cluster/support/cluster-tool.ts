@@ -11,8 +11,7 @@ const PROGRAM = fileURLToPath(new URL('../../../packages/cluster/dist/bin/cluste
  */
 export async function clusterTool(args: readonly string[], options?: ChildOptions): Promise<string> {
   const settings = [
-    '--timeout',
-    '60s',
+    '-Daeron.cluster.tool.timeout=60s',
     '-Daeron.archive.segment.file.length=1m',
     '-Daeron.archive.low.storage.space.threshold=1m',
   ];

@@ -21,6 +21,8 @@ export interface HistoryOrigin {
   readonly sourceId: number;
   /** The disks that have begun the history. Empty until then. */
   readonly founderDiskIds: readonly number[];
+  /** The end of the restored log, if the members have other addresses than the old ones, which may still run. */
+  readonly copiedPosition?: number | undefined;
 }
 
 /** What the record of a member says about its cluster. */

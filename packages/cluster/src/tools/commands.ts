@@ -196,6 +196,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     group: 'Back up and restore',
     usage: '<backup-dir>',
     doc: 'Mends damaged files of the services from a backup. The member may be running or stopped.',
+    options: ['archiveDirectoryName', 'timeoutNs'],
     run: repair,
   },
   'standby-snapshot': {

@@ -15,26 +15,27 @@ export interface NewHistory {
   readonly configuration: MemberConfiguration;
   /** The log is known to be committed up to here. */
   readonly logPosition: number;
+  /** No member has an address of the old cluster. So this may be a copy that runs beside it. */
+  readonly isElsewhere?: boolean;
 }
 
 /** It is one change of the record. @param editLog see `MemberFiles.change`. */
 export function prepareHistory(
   { platform }: ClusterToolCall,
   files: MemberFiles,
-  { configuration, sourceId }: NewHistory,
+  { configuration, isElsewhere, logPosition, sourceId }: NewHistory,
   editLog?: () => void,
 ): void {
   // Configurations are ordered by their terms, and the log of a backup may end before the term of its members.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
   const forgotten = { historyId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
-  files.change({ ...forgotten, origin: { sourceId, founderDiskIds: [] }, configuration }, editLog);
+  const origin = { sourceId, founderDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
+  files.change({ ...forgotten, origin, configuration }, editLog);
 }
 
-/** @param old the members of a backup. A cluster at other addresses may be a copy that runs beside them. */
 export function describeHistory(
   { print }: ClusterToolCall,
-  { configuration, logPosition }: NewHistory,
-  old = configuration,
+  { configuration, isElsewhere, logPosition }: NewHistory,
 ): void {
   const addresses = configuration.members.flatMap((each) => (each.role === 'voter' ? addressOf(memberWith(each)) : []));
   const start =
@@ -46,7 +47,6 @@ export function describeHistory(
     `Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
   );
   print('Consumers that have read lost events get HISTORY_CHANGED.');
-  const isElsewhere = old.members.every((each) => !addresses.includes(addressOf(memberWith(each))));
   const stop = isElsewhere ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
     `${stop} all members of the old history first, and never start their directories again: they could go on serving.`,

@@ -38,7 +38,14 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     const open = await openPoint(call, backup, wanted);
     const { point, reader } = open;
     const configuration = membersToRestore(call, point, args.slice(2));
-    const history = { sourceId: sourceIdOf(reader, configuration), configuration, logPosition: reader.logPosition };
+    const old = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
+    const isElsewhere = !configuration.members.some(({ endpoints }) => old.includes(endpoints));
+    const history = {
+      sourceId: sourceIdOf(reader, configuration),
+      configuration,
+      isElsewhere,
+      logPosition: reader.logPosition,
+    };
     checkRoom(point, target);
     await writeMember(call, open, target, history);
   }).catch((error) => {
@@ -100,7 +107,7 @@ async function writeMember(
   }
   const facts = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
   call.print(`member is restored: ${positionsText(point)} ${facts}`);
-  describeHistory(call, history, point.configuration);
+  describeHistory(call, history);
   call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
 }
 

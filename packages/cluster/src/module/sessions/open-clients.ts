@@ -360,7 +360,10 @@ export class OpenClients {
     this.#clients.delete(clusterSessionId);
     this.#unlinked.delete(clusterSessionId);
     client?.counter.close();
-    if (client !== undefined && closeReason !== 'CLIENT_ACTION') {
+    // A restored copy must not end the session that a client still has with the original cluster.
+    const { copiedPosition = Number.NEGATIVE_INFINITY } = this.#dependencies.memberFiles.record.origin ?? {};
+    const isOfOriginal = client?.imageId === undefined && session.openedLogPosition <= copiedPosition;
+    if (client !== undefined && closeReason !== 'CLIENT_ACTION' && !isOfOriginal) {
       this.#closeNotices.push({
         session,
         stream: client.stream,
