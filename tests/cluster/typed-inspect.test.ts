@@ -48,6 +48,11 @@ async function tool(...args: string[]): Promise<[code: number | null, output: st
   return [code, stdout + stderr];
 }
 
+async function backUp(): Promise<void> {
+  const [host, port] = self.split(':');
+  expect((await tool(join(root, 'backup'), 'backup', `${host}:${Number(port) + 3}`))[0]).toBe(0);
+}
+
 async function records(place: string, ...args: string[]): Promise<Record<string, unknown>[]> {
   const [code, output] = await tool(place, 'inspect', deployed, ...args, '--json');
   expect([code, output]).toEqual([0, output]);
@@ -85,6 +90,7 @@ it('handlers log, and a trace goes from the client into them', async () => {
 
 it('the metrics have the role, calls, errors, durations and the lag of consumers', async () => {
   await call('events', { name: 'journal' });
+  await backUp(); // a later point begins with the snapshot, and compare then needs both
   expect((await tool(join(directory, 'cluster'), 'snapshot'))[0]).toBe(0);
   await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' });
   await call('buy', { item: 'rum', count: 1, note: LONG_NOTE });
@@ -165,8 +171,7 @@ it('a replay records no spans if the module of the service sets up tracing', asy
 
 it('compare names the first difference in a backup, and tries new migrations', async () => {
   const backup = join(root, 'backup');
-  const [host, port] = self.split(':');
-  expect((await tool(backup, 'backup', `${host}:${Number(port) + 3}`))[0]).toBe(0);
+  await backUp();
   expect(await tool(backup, 'compare', changed, deployed)).toEqual([
     1,
     expect.stringMatching(/deployed: .*"count":3\} error=SOLD_OUT 2\n.*result=11\n.*table=sold key="tea"/),
@@ -180,7 +185,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
     1,
     expect.stringMatching(
-      /^no difference: calls=5 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
+      /^no difference: calls=7 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.

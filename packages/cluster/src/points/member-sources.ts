@@ -16,6 +16,11 @@ const HOLD_INTERVAL_NS = 1e9;
 /** One datagram then carries a whole chunk of a file. */
 const LOOPBACK_MTU = '8k';
 
+/** Both reads that are on their way then fit the stream, and the archive need not queue their answers. */
+const RESPONSE_TERM_LENGTH = '4m';
+/** As on the default channel for the log. */
+const WINDOW_LENGTH = '512k';
+
 export class MemberSources {
   readonly pool: SourcePool;
   readonly #archive: ArchiveSession;
@@ -36,7 +41,13 @@ export class MemberSources {
       if (isLocalEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
         response.put('mtu', LOOPBACK_MTU);
       }
+      // A fixed port shares its socket with the session that is open already.
+      if (response.get('endpoint')?.endsWith(':0') && !response.containsKey('rcv-wnd')) {
+        response.put('rcv-wnd', WINDOW_LENGTH);
+        response.put('so-rcvbuf', WINDOW_LENGTH);
+      }
       const source = {
+        responseTermLength: RESPONSE_TERM_LENGTH,
         memberId,
         credentialsSupplier,
         controlChannel: withEndpoint(channels.request, archiveEndpoint),

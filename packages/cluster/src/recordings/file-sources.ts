@@ -57,7 +57,7 @@ export class ArchiveFileSource implements FileSource {
   /** @param local the session with our own archive. */
   constructor(
     { aeron, config }: Pick<ArchiveSession, 'aeron' | 'config'>,
-    source: CopySource & Partial<MemberArchive>,
+    source: CopySource & Partial<MemberArchive> & { readonly responseTermLength?: string },
     clusterId: number,
   ) {
     this.label =
@@ -67,7 +67,7 @@ export class ArchiveFileSource implements FileSource {
     this.#clusterId = clusterId;
     this.#connect = () => {
       const response = ChannelUri.parse(source.responseChannel ?? source.replicationChannel);
-      response.put('term-length', RESPONSE_TERM_LENGTH);
+      response.put('term-length', source.responseTermLength ?? RESPONSE_TERM_LENGTH);
       const options = resolveArchiveClientOptions({
         aeron,
         platform: config.platform,
