@@ -10,9 +10,11 @@ export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
+export { readCommitFile } from './storage/commit-file.ts';
 export { importRecordings } from './storage/import-recordings.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
 export {
+  type ArchivedRecording,
   messagesOf,
   type StoredFrame,
   type StoredMessage,

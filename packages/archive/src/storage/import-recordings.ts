@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes the directory of a new archive from frames, without a running archive. Its recordings are protected. */
+/** Makes protected recordings from frames, in the directory of an archive that is new or stopped. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_STREAM_ID_OFFSET } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
 import { putFrameChecksums, spanOf } from '../checksum/frame-checksums.ts';
@@ -20,18 +20,20 @@ interface ImportedRecording {
   readonly frames: Iterable<StoredFrame>;
 }
 
-/** Ends when all is on the disk. The id of each recording is its index. */
+/** Ends when all is on the disk. @returns the id of each recording. In a new archive, that is its index. */
 export function* importRecordings(
   files: Files,
   directory: string,
   recordings: readonly ImportedRecording[],
-): Task<void> {
+): Task<number[]> {
+  const recordingIds: number[] = [];
   files.createDirectories(directory);
   const config = { archiveDirectoryName: directory, catalogCapacity: CATALOG_CAPACITY, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files, isOwnVersion: true });
   try {
     for (const { facts, frames } of recordings) {
       const descriptor = catalog.add(facts);
+      recordingIds.push(descriptor.recordingId);
       yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
       const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
       const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };
@@ -42,6 +44,7 @@ export function* importRecordings(
     catalog.close();
   }
   files.syncDirectory(directory);
+  return recordingIds;
 }
 
 function* writeSegments(

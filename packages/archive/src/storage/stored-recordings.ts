@@ -7,12 +7,16 @@ import {
   DATA_HEADER_FLAGS_OFFSET,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type Files } from '@aeron/core/internal';
+import { spanAt } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
 import { readCommitFile } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentStore } from './segment-store.ts';
+
+/** The search for a wrong bit takes the square of the length. */
+const MAX_CORRECTED_LENGTH = 16 * 1024;
 
 /** Its bytes are valid until the next message is read. */
 export interface StoredMessage {
@@ -43,8 +47,8 @@ export interface StoredRecording {
 export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
   readonly startPosition: number;
   readonly stopPosition: number;
-  /** As `messages`. */
-  frames(from: number, to: number): Generator<StoredFrame>;
+  /** As `messages`. With `onCorrected`, it also yields a frame whose checksum shows which one bit is wrong. */
+  frames(from: number, to: number, onCorrected?: (position: number) => void): Generator<StoredFrame>;
 }
 
 /** @returns the recordings by their ids; undefined if the directory is not that of an archive. */
@@ -58,7 +62,7 @@ export function storedRecordings(files: Files, directory: string): Map<number, A
   return new Map(
     scanCatalog(catalog).entries.map(({ offset, recordingId }) => {
       const recording = readEntry(catalog, offset);
-      const frames = (from: number, to: number) => framesOf(store, recording, from, to);
+      const frames: ArchivedRecording['frames'] = (...range) => framesOf(store, recording, ...range);
       const messages = (from: number, to: number) => messagesOf(frames(from, to));
       return [recordingId, { ...recording, frames, messages }];
     }),
@@ -70,6 +74,7 @@ function* framesOf(
   recording: RecordingDescriptor,
   from: number,
   to: number,
+  onCorrected?: (position: number) => void,
 ): Generator<StoredFrame> {
   const { files, directory } = store;
   const { recordingId } = recording;
@@ -79,7 +84,10 @@ function* framesOf(
     while (frame.endPosition < to) {
       const isRead = frame.next() && frame.isWritten !== false;
       const { buffer, offset, frameLength, endPosition: position } = frame;
-      if (!isRead || !verifier.isIntact(buffer, offset, frameLength, frame.position)) {
+      const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
+      if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame)) {
+        onCorrected(frame.position);
+      } else if (!isIntact) {
         if (!isRead && to === Number.POSITIVE_INFINITY) {
           return;
         }
@@ -94,6 +102,29 @@ function* framesOf(
   } finally {
     frame.close();
   }
+}
+
+/** Tries each bit. Other damage passes for a single bit in at most 1 of 100,000 frames of the usual MTU. */
+function correctOneBit(
+  verifier: FrameVerifier,
+  { buffer, offset, frameLength, isPadding, position }: StoredFrame,
+): boolean {
+  const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
+  const { minEpoch, maxEpoch } = spanAt(verifier.spans, position);
+  // Where the epoch is unknown, many checksums count as right.
+  if (minEpoch !== maxEpoch || length > MAX_CORRECTED_LENGTH) {
+    return false;
+  }
+  for (let bit = 0; bit < 8 * length; bit++) {
+    const at = offset + (bit >> 3);
+    const found = buffer.getUint8(at);
+    buffer.putUint8(at, found ^ (1 << (bit & 7)));
+    if (verifier.isIntact(buffer, offset, frameLength, position)) {
+      return true;
+    }
+    buffer.putUint8(at, found);
+  }
+  return false;
 }
 
 /** Puts fragments together, and skips padding. */

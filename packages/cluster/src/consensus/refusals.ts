@@ -10,6 +10,8 @@ export const REMEDIES = {
   RESTORE: 'To go back to a backup, stop all members, and restore the same backup into empty directories on each',
   NAME_MEMBERS: 'For other members or addresses, restore again, and name all members after the two directories',
   FORCE: 'To go on from the data of one member or standby, stop all members, and run force-new-cluster on that one',
+  SALVAGE:
+    'To go on with the intact part of the data of this member, stop all members, and run salvage, which with --dry-run only says what it would give up',
   FOUND: 'For a new cluster without data, stop all members, and empty their directories',
   OWN_DIRECTORIES: 'Give this member its own directories, or empty ones, which it fills from the other members',
   OWN_ADDRESS: 'To keep its data, start it at the address that the cluster lists',
@@ -57,7 +59,7 @@ const REFUSALS = {
     remedies: ['JOIN'],
   },
   MOVED: { problem: 'this member has another address in the cluster', remedies: ['OWN_ADDRESS', 'JOIN'] },
-  NO_SOURCE: { problem: 'no other member can repair this one', remedies: ['RESTORE', 'FORCE'] },
+  NO_SOURCE: { problem: 'no other member can repair this one', remedies: ['SALVAGE', 'RESTORE'] },
 } as const satisfies Record<string, { readonly problem: string; readonly remedies: readonly Remedy[] }>;
 
 export interface Refusal {
@@ -71,9 +73,16 @@ export function refuse(code: Refusal['code'], facts: string): Refusal {
   return { action: 'refuse', code, facts };
 }
 
+/** The sentence of a remedy, with its command where that needs only the cluster directory. */
+export function remedyText(name: Remedy, path: string): string {
+  return name === 'SALVAGE' ? `${REMEDIES[name]}: cluster-tool ${path} salvage` : REMEDIES[name];
+}
+
 /** @param path of the cluster directory. */
 export function refusalError({ code, facts }: Refusal, path: string): ConfigurationError {
   const { problem, remedies } = REFUSALS[code];
   const details = `${facts} path=${path} refusal=${code}`.trim();
-  return new ConfigurationError([`${problem}: ${details}`, ...remedies.map((name) => REMEDIES[name])].join('. '));
+  return new ConfigurationError(
+    [`${problem}: ${details}`, ...remedies.map((name) => remedyText(name, path))].join('. '),
+  );
 }

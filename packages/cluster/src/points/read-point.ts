@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the snapshots and the log of a point. A backup checks each point with the code that a restore uses. */
-import { messagesOf } from '@aeron/archive/internal';
+import { messagesOf, type StoredMessage, type StoredRecording } from '@aeron/archive/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
@@ -17,7 +17,10 @@ import { framesOf, storedRecordingOf } from './recording-parts.ts';
 const STEP_LENGTH = 1024 * 1024;
 const timeUnitName = enumNames(ClusterTimeUnit);
 
-export class PointReader {
+type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly recording: StoredRecording };
+
+/** Learns what a member's record needs from a set of snapshots, and from the log after it. */
+export class HistoryReader {
   /** The files that the snapshots name. */
   readonly fileLists: FileLists;
   /** Oldest first. */
@@ -27,12 +30,10 @@ export class PointReader {
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
-  readonly #store: PartStore;
   #timeUnit: number = ClusterTimeUnit.MILLIS;
 
   /** @throws AeronError SNAPSHOT_UNUSABLE; FILE_ACCESS. */
-  constructor(store: PartStore, snapshots: readonly PointSnapshot[]) {
-    this.#store = store;
+  constructor(snapshots: readonly StoredSnapshot[]) {
     this.fileLists = snapshots.map((snapshot, index) => this.#readSnapshot(snapshot, index)).slice(1);
     const [module] = snapshots;
     if (module !== undefined) {
@@ -45,7 +46,7 @@ export class PointReader {
   }
 
   /** Reads on, and stops before the first entry that is later than the time. */
-  *readLog(log: PointRecording, untilMs = Number.POSITIVE_INFINITY): Task<void> {
+  *readEntries(entries: Iterable<StoredMessage>, untilMs = Number.POSITIVE_INFINITY): Task<void> {
     const timeOf = ({ timestamp }: { readonly timestamp: number | bigint }): number => this.#msOf(Number(timestamp));
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number>(CLUSTER_SCHEMA, {
       SessionMessageHeader: timeOf,
@@ -63,7 +64,7 @@ export class PointReader {
       },
     });
     let pausePosition = this.logPosition + STEP_LENGTH;
-    for (const { buffer, offset, length, position } of messagesOf(framesOf(this.#store, log, this.logPosition))) {
+    for (const { buffer, offset, length, position } of entries) {
       const isOfExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
       const timeMs = (isOfExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
       if (timeMs > untilMs) {
@@ -79,8 +80,8 @@ export class PointReader {
     }
   }
 
-  #readSnapshot(snapshot: PointSnapshot, index: number): ListedFile[] {
-    const { label, entries } = readStoredSnapshot(storedRecordingOf(this.#store, snapshot), ownerAt(index));
+  #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
+    const { label, entries } = readStoredSnapshot(snapshot.recording, ownerAt(index));
     // A snapshot at position 0 is from an earlier log, and names any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const facts = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
@@ -98,5 +99,18 @@ export class PointReader {
 
   #msOf(time: number): number {
     return nowMsOf({ time, timeUnit: timeUnitName(this.#timeUnit) });
+  }
+}
+
+export class PointReader extends HistoryReader {
+  readonly #store: PartStore;
+
+  constructor(store: PartStore, snapshots: readonly PointSnapshot[]) {
+    super(snapshots.map((each) => ({ ...each, recording: storedRecordingOf(store, each) })));
+    this.#store = store;
+  }
+
+  readLog(log: PointRecording, untilMs?: number): Task<void> {
+    return this.readEntries(messagesOf(framesOf(this.#store, log, this.logPosition)), untilMs);
   }
 }

@@ -25,6 +25,7 @@ import {
 } from './recording-log-commands.ts';
 import { repair } from './repair.ts';
 import { restore } from './restore.ts';
+import { salvage } from './salvage.ts';
 import { setServiceLimit } from './set-limit.ts';
 import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
@@ -246,6 +247,12 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     doc: 'After the loss of a majority: makes this stopped member the only one of a new cluster. It can lose answered calls.',
     options: ['timeoutNs', 'isDryRun'],
     run: withMark(forceNewCluster),
+  },
+  salvage: {
+    group: 'Repair',
+    doc: 'If no other member can repair a damaged log or snapshot: goes on with the intact part, and says what is lost.',
+    options: ['archiveDirectoryName', 'isDryRun'],
+    run: salvage,
   },
   reconfigure: {
     group: 'Repair',

@@ -3,11 +3,12 @@
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
-import { type MemberRecord, randomId, readNewestCopy } from '../files/member-record.ts';
+import { type MemberRecord, readNewestCopy } from '../files/member-record.ts';
 import { forgetRemoval } from '../files/removal-note.ts';
 import { whileStopped } from './mark-files.ts';
-import { describeHistory, type NewHistory, prepareHistory } from './new-history.ts';
+import { describeHistory, historyOfOne, type NewHistory, prepareHistory } from './new-history.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
 export function forceNewCluster(call: ClusterToolCall): Promise<number> {
@@ -36,26 +37,23 @@ export function forceNewCluster(call: ClusterToolCall): Promise<number> {
 }
 
 function force(call: ClusterToolCall, record: MemberRecord, store: (history: NewHistory) => void): number {
-  const { commitPosition, configuration, historyId = NO_HISTORY, repairCause, latestTermId, memberId, vote } = record;
+  const { commitPosition, configuration, historyId = NO_HISTORY, repairCause, latestTermId, memberId } = record;
   const own = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
   if (configuration === undefined || own === undefined || latestTermId < 0) {
     return fail(call, `nothing was changed, because no member has run with a log in this directory. ${advice}`);
   }
   if (repairCause !== undefined && repairCause.kind !== 'OUTDATED') {
-    return fail(call, `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}`);
+    return fail(
+      call,
+      `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}. ${remedyText('SALVAGE', call.directory)}`,
+    );
   }
   if (votersOf(configuration, own.id).otherIds.length === 0 && record.stranger === undefined) {
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
     return EXIT_SUCCESS;
   }
-  const termId = Math.max(vote.candidateTermId, latestTermId, configuration.termId);
-  const members = [{ ...own, role: 'voter' as const }];
-  const history = {
-    sourceId: randomId(call.platform.host),
-    configuration: { ...configuration, termId, changeTermId: termId, members },
-    logPosition: commitPosition,
-  };
+  const history = historyOfOne(call, { ...record, configuration }, commitPosition);
   store(history);
   const facts = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} historyId=${historyText(historyId)}`;
   call.print(`Member ${own.id} has all that was committed up to: ${facts}`);

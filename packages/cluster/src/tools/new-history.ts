@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What `restore` and `force-new-cluster` share: both name the members that are to begin a new history with the data in
- * a directory. The members do that at their next start, unless they hear the old cluster. See ADR 216.
+ * What `restore`, `force-new-cluster` and `salvage` share: they name the members that are to begin a new history with
+ * the data in a directory. The members do that at their next start, unless they hear the old cluster. See ADR 216.
  */
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { quorumSize } from '../consensus/quorum.ts';
 import type { MemberFiles } from '../files/member-files.ts';
+import { type MemberRecord, randomId } from '../files/member-record.ts';
+import type { NewTerm } from '../files/recording-log.ts';
+import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
 export interface NewHistory {
@@ -19,18 +22,62 @@ export interface NewHistory {
   readonly isElsewhere?: boolean;
 }
 
-/** It is one change of the record. @param editLog see `MemberFiles.change`. */
+/** A history whose only member is the one of the record. */
+export function historyOfOne(
+  { platform }: ClusterToolCall,
+  { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
+  logPosition: number,
+): NewHistory {
+  const termId = Math.max(vote.candidateTermId, latestTermId, configuration.termId);
+  const members = configuration.members.flatMap((each) =>
+    each.id === memberId ? { ...each, role: 'voter' as const } : [],
+  );
+  return {
+    sourceId: randomId(platform.host),
+    configuration: { ...configuration, termId, changeTermId: termId, members },
+    logPosition,
+  };
+}
+
+/** It is one change of the record. @param editLog and `changes`: see `MemberFiles.change`. */
 export function prepareHistory(
   { platform }: ClusterToolCall,
   files: MemberFiles,
   { configuration, isElsewhere, logPosition, sourceId }: NewHistory,
   editLog?: () => void,
+  changes: Parameters<MemberFiles['change']>[0] = {},
 ): void {
   // Configurations are ordered by their terms, and the log of a backup may end before the term of its members.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
   const forgotten = { historyId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
   const origin = { sourceId, founderDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
-  files.change({ ...forgotten, origin, configuration }, editLog);
+  files.change({ ...forgotten, ...changes, origin, configuration }, editLog);
+}
+
+/** @param recordingIds that of the log, and then those of the snapshots. */
+export function replaceEntries(
+  { recordingLog }: MemberFiles,
+  snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
+  terms: readonly Omit<NewTerm, 'recordingId'>[],
+  [logId = -1, ...snapshotIds]: readonly number[],
+): void {
+  recordingLog.truncate(Number.NEGATIVE_INFINITY, 0);
+  // The module's entry comes last, and completes the set.
+  for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
+    const { leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId } = snapshot;
+    const recordingId = snapshotIds[index] ?? -1;
+    recordingLog.appendSnapshot({
+      leadershipTermId,
+      termBaseLogPosition,
+      logPosition,
+      timestamp,
+      serviceId,
+      recordingId,
+    });
+  }
+  for (const term of terms) {
+    recordingLog.storeTerm({ ...term, recordingId: logId });
+  }
 }
 
 export function describeHistory(

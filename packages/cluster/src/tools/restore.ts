@@ -11,7 +11,7 @@ import { positionsText, type RestorePoint, timeText } from '../points/manifest.t
 import { DamagedPartError } from '../points/part-store.ts';
 import { PointReader } from '../points/read-point.ts';
 import { checkRoom, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
-import { describeHistory, type NewHistory, prepareHistory } from './new-history.ts';
+import { describeHistory, type NewHistory, prepareHistory, replaceEntries } from './new-history.ts';
 import { progressOf, runPointTask, withBackup } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
@@ -86,17 +86,10 @@ async function writeMember(
     // cluster after an interrupted restore.
     memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
-    prepareHistory(call, memberFiles, history, () => {
-      // The module's entry comes last, and completes the set.
-      for (const [index, { stream, parts, startPosition, stopPosition, ...facts }] of [
-        ...point.snapshots.entries(),
-      ].reverse()) {
-        memberFiles.recordingLog.appendSnapshot({ ...facts, recordingId: LOG_RECORDING_ID + 1 + index });
-      }
-      for (const term of reader.terms) {
-        memberFiles.recordingLog.storeTerm({ ...term, recordingId: LOG_RECORDING_ID });
-      }
-    });
+    const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
+    prepareHistory(call, memberFiles, history, () =>
+      replaceEntries(memberFiles, point.snapshots, reader.terms, recordingIds),
+    );
   } catch (error) {
     for (const path of contentsOf(target)) {
       files[files.kind(path) === 'file' ? 'deleteFile' : 'deleteTree'](path);

@@ -108,9 +108,16 @@ export function recordingsOf(
   directory: string,
   archiveDirectory: string | undefined,
 ): ReadonlyMap<number, StoredRecording> | undefined {
-  const places =
-    archiveDirectory ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
-  return [places].flat().flatMap((place) => storedRecordings(files, files.canonical(place)) ?? [])[0];
+  const place = archiveDirectoryOf(files, directory, archiveDirectory);
+  return place === undefined ? undefined : storedRecordings(files, place);
+}
+
+export function archiveDirectoryOf(files: Files, directory: string, named: string | undefined): string | undefined {
+  const places = named ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
+  return [places]
+    .flat()
+    .map((place) => files.canonical(place))
+    .find((place) => storedRecordings(files, place));
 }
 
 /** A point, and the earlier ones as far back as the log has no gap. */

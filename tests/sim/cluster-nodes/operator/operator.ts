@@ -328,6 +328,7 @@ export class Operator {
           await this.force(goal.survivor);
           goal.survivor.start();
         }),
+      SALVAGE: false,
       FOUND: false,
       OWN_DIRECTORIES:
         isKept &&

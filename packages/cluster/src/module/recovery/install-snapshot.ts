@@ -39,7 +39,7 @@ import {
   type StartRow,
 } from '../../consensus/plan-start.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
-import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
+import { REMEDIES, refusalError, refuse, remedyText } from '../../consensus/refusals.ts';
 import { randomId } from '../../files/member-record.ts';
 import { type FileLists, fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
@@ -406,7 +406,9 @@ export class Installer {
     } else {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
       readiness.report(REPAIR_SUBJECT, problem);
-      const advice = repairCause.isForeign ? 'Give each member its own archive directory' : REMEDIES.RESTORE;
+      const advice = repairCause.isForeign
+        ? 'Give each member its own archive directory'
+        : `${remedyText('SALVAGE', config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`;
       const mend = isFileDamage(repairCause.reason) ? `${fileRemedy(config.clusterDirectoryName)}. ` : '';
       onError(new AeronError('CLUSTER', `${problem}. ${mend}${advice}`));
     }

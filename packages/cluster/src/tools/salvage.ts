@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `salvage`: a member that no other can repair goes on with its newest intact snapshots, and the intact log after them.
+ * It copies these to new recordings, and then changes the record in one step. See ADR 263.
+ */
+import {
+  type ArchivedRecording,
+  importRecordings,
+  messagesOf,
+  readCommitFile,
+  type StoredFrame,
+  storedRecordings,
+} from '@aeron/archive/internal';
+import { AeronError, EXIT_SUCCESS, type Task, toError } from '@aeron/core/internal';
+import { votersOf } from '../consensus/configuration.ts';
+import { isSeed } from '../consensus/plan-recovery.ts';
+import { REMEDIES } from '../consensus/refusals.ts';
+import { MemberFiles } from '../files/member-files.ts';
+import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
+import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
+import { forgetRemoval } from '../files/removal-note.ts';
+import { originOf } from '../module/recovery/inspect-disk.ts';
+import { timeText } from '../points/manifest.ts';
+import { HistoryReader } from '../points/read-point.ts';
+import { whileStopped } from './mark-files.ts';
+import { describeHistory, historyOfOne, type NewHistory, prepareHistory, replaceEntries } from './new-history.ts';
+import { archiveDirectoryOf } from './stored-history.ts';
+import { type ClusterToolCall, runDiskTask } from './tool-call.ts';
+
+/** For the catalog and the commit files. */
+const SPARE_LENGTH = 128 * 1024;
+const NOTHING_LEFT = `${REMEDIES.RESTORE}. ${REMEDIES.FOUND}`;
+
+/** The recordings of a stopped member, and what is wrong with them. */
+class Wreck {
+  readonly archiveDirectory: string;
+  readonly entries: readonly RecordingLogEntry[];
+  readonly log: ArchivedRecording;
+  /** One sentence for each damage that a read has met. */
+  readonly findings = new Set<string>();
+  readonly #recordings: ReadonlyMap<number, ArchivedRecording>;
+
+  constructor(
+    { directory, platform: { files }, settings }: ClusterToolCall,
+    { recordingLog, logOrigin }: MemberRecord,
+  ) {
+    const elsewhere = 'If its archive is elsewhere, name it with --archive-dir';
+    this.archiveDirectory =
+      archiveDirectoryOf(files, directory, settings.archiveDirectoryName) ??
+      refuse(`the archive of the member was not found: path=${directory}. ${elsewhere}. ${NOTHING_LEFT}`);
+    this.#recordings = storedRecordings(files, this.archiveDirectory) ?? new Map();
+    this.entries = plausibleEntries(recordingLog) ?? [];
+    const logId = this.entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
+    const log = this.#recordings.get(logId);
+    if (log === undefined || (logOrigin?.recordingId === logId && logOrigin.origin !== originOf(log))) {
+      refuse(
+        `the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
+      );
+    }
+    // Without its commit file a recording can't be verified, and a copy would give its damage right checksums.
+    const unverified = this.oldRecordingIds.filter(
+      (id) =>
+        this.entries.some((each) => each.isValid && each.recordingId === id) &&
+        readCommitFile(files, this.archiveDirectory, id).record === undefined,
+    );
+    if (logOrigin !== undefined && unverified.length > 0) {
+      refuse(`a commit file is damaged: recordingIds=${unverified}. Start the member once, which writes it again`);
+    }
+    this.log = log;
+  }
+
+  /** Those that the record names, and the copies that an interrupted salvage has made of them. */
+  get oldRecordingIds(): number[] {
+    const named = this.entries.flatMap((each) =>
+      each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
+    );
+    const origins = new Set(named.map(originOf));
+    return [...this.#recordings.values()].filter((each) => origins.has(originOf(each))).map((each) => each.recordingId);
+  }
+
+  framesOf({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
+    return frames(from, to, (position) =>
+      this.findings.add(
+        `A single wrong bit is corrected by its checksum: recordingId=${recordingId} position=${position}`,
+      ),
+    );
+  }
+
+  /** Reads all of a snapshot. @throws Error if it is missing or damaged. */
+  verifiedSnapshotOf(entry: RecordingLogEntry): Snapshot {
+    const stored = this.#recordings.get(entry.recordingId);
+    if (stored === undefined || stored.stopPosition < 0) {
+      throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks one of them: recordingId=${entry.recordingId}`);
+    }
+    for (const _ of this.framesOf(stored, 0, stored.stopPosition)) {
+      // Reading a frame verifies it.
+    }
+    return { ...entry, recording: { ...stored, messages: (from, to) => messagesOf(this.framesOf(stored, from, to)) } };
+  }
+}
+
+type Snapshot = RecordingLogEntry & { readonly recording: ArchivedRecording };
+
+/** What is kept. The reader has stopped at the end of the last intact entry. */
+interface Remains {
+  readonly snapshots: readonly Snapshot[];
+  readonly reader: HistoryReader;
+}
+
+export function salvage(call: ClusterToolCall): Promise<number> {
+  return whileStopped(call, async () => {
+    const { directory, platform, print, settings } = call;
+    const record = readNewestCopy(platform.files, directory);
+    const { configuration, memberId = -1 } = record ?? {};
+    if (record === undefined || !configuration?.members.some(({ id }) => id === memberId)) {
+      refuse(`the directory has no intact record of a member: path=${directory}`);
+    }
+    const wreck = new Wreck(call, record);
+    const remains = await runDiskTask(call, findRemains(wreck));
+    const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
+    const isWhole = wreck.findings.size === 0 && remains.reader.logPosition >= record.commitPosition;
+    if (hasOthers && isWhole && record.repairCause === undefined) {
+      refuse(`this member is intact, and its cluster has other voters: path=${directory}. ${REMEDIES.FORCE}`);
+    }
+    const history = historyOfOne(call, { ...record, configuration }, remains.reader.logPosition);
+    describeRemains(call, wreck, remains, record.commitPosition);
+    describeHistory(call, history);
+    if (settings.isDryRun) {
+      print('This was a dry run: nothing was changed.');
+      return EXIT_SUCCESS;
+    }
+    store(call, wreck, remains, history, await runDiskTask(call, copyRemains(call, wreck, remains)));
+    print(`The member is salvaged. Start it${hasOthers ? ', and let the others join it with empty directories' : ''}.`);
+    print('That start deletes what is given up. To keep it for an examination, copy the directories first.');
+    return EXIT_SUCCESS;
+  });
+}
+
+function* findRemains(wreck: Wreck): Task<Remains> {
+  const { log } = wreck;
+  const remains = newestIntactStart(wreck);
+  const from = remains.reader.logPosition;
+  const to = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
+  try {
+    yield* remains.reader.readEntries(from < log.startPosition ? [] : messagesOf(wreck.framesOf(log, from, to)));
+  } catch (error) {
+    wreck.findings.add(`The log is damaged: ${damageOf(error)}`);
+  }
+  return remains.reader.terms.length > 0 ? remains : refuseAll(wreck);
+}
+
+/** An older start needs the same log and more, so it never gets further. */
+function newestIntactStart(wreck: Wreck): Remains {
+  const { entries, log } = wreck;
+  const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
+  for (const set of snapshotSets(entries, serviceCount).reverse()) {
+    try {
+      const snapshots = set.map((entry) => wreck.verifiedSnapshotOf(entry));
+      return { snapshots, reader: new HistoryReader(snapshots) };
+    } catch (error) {
+      wreck.findings.add(`The snapshots at logPosition=${set[0].logPosition} are damaged: ${damageOf(error)}`);
+    }
+  }
+  return log.startPosition === 0 && !entries.some(isSeed)
+    ? { snapshots: [], reader: new HistoryReader([]) }
+    : refuseAll(wreck);
+}
+
+/** A file that this user may not open must not be given up. @throws the error, unless it means damage. */
+function damageOf(thrown: unknown): string {
+  const error: Error & { readonly code?: string } = toError(thrown);
+  if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
+    throw error;
+  }
+  return error.message;
+}
+
+function describeRemains(
+  { print }: ClusterToolCall,
+  wreck: Wreck,
+  { reader, snapshots }: Remains,
+  commitPosition: number,
+): void {
+  const { logPosition } = reader;
+  const snapshotPosition = snapshots[0]?.logPosition ?? 'none';
+  const lastEntryTime = timeText(reader.timeMs);
+  const endPosition = Math.max(logPosition, commitPosition, wreck.log.stopPosition);
+  const lostLength = endPosition - logPosition;
+  wreck.findings.forEach((finding) => void print(finding));
+  print(`kept: snapshotPosition=${snapshotPosition} logPosition=${logPosition} lastEntryTime=${lastEntryTime}`, {
+    logPosition,
+    lastEntryTime,
+    lostLength,
+  });
+  if (lostLength === 0) {
+    print('given up: nothing that this member knows of');
+    return;
+  }
+  print(`given up: lostLength=${lostLength} endPosition=${endPosition}`);
+  print(
+    `That is each call after ${lastEntryTime}: commands, messages, progress of consumers, deletions and revoked grants.`,
+  );
+  print(`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`);
+}
+
+/** @returns the id of the new log, and then those of the snapshots. */
+function copyRemains(
+  { platform: { files } }: ClusterToolCall,
+  wreck: Wreck,
+  { snapshots, reader }: Remains,
+): Task<number[]> {
+  const path = wreck.archiveDirectory;
+  const copyOf = (stored: ArchivedRecording, startPosition: number, stopPosition: number) => {
+    const { frames: _, messages: __, recordingId: ___, ...descriptor } = stored;
+    const facts = {
+      ...descriptor,
+      startPosition,
+      stopPosition,
+      stopTimestamp: Math.max(stored.stopTimestamp, reader.timeMs),
+    };
+    return { facts, frames: wreck.framesOf(stored, startPosition, stopPosition) };
+  };
+  const copies = [
+    copyOf(wreck.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
+    ...snapshots.map(({ recording }) => copyOf(recording, 0, recording.stopPosition)),
+  ];
+  const neededLength = copies.reduce((sum, { facts }) => sum + facts.stopPosition - facts.startPosition, SPARE_LENGTH);
+  if (files.usableSpace(path) < neededLength) {
+    const facts = `path=${path} neededLength=${neededLength} usableLength=${files.usableSpace(path)}`;
+    refuse(
+      `the disk has no room for a copy of what is kept: ${facts}. Make room, or move the directories to a larger disk`,
+    );
+  }
+  return importRecordings(files, path, copies);
+}
+
+function store(
+  call: ClusterToolCall,
+  wreck: Wreck,
+  remains: Remains,
+  history: NewHistory,
+  recordingIds: readonly number[],
+): void {
+  const { directory, platform, print } = call;
+  const files = new MemberFiles(platform, directory, { canRepair: true, onError: (error) => print(error.message) });
+  const changes = {
+    commitPosition: history.logPosition,
+    lostSnapshotPosition: undefined,
+    logOrigin: undefined,
+    divergence: undefined,
+    pendingCopies: [],
+    retiredRecordingIds: [...files.record.retiredRecordingIds, ...wreck.oldRecordingIds],
+  };
+  try {
+    forgetRemoval(platform.files, directory);
+    prepareHistory(
+      call,
+      files,
+      history,
+      () => replaceEntries(files, remains.snapshots, remains.reader.terms, recordingIds),
+      changes,
+    );
+  } finally {
+    files.close();
+  }
+}
+
+function refuseAll({ findings }: Wreck): never {
+  return refuse(
+    ['neither a set of snapshots nor the start of the log is intact', ...findings, NOTHING_LEFT].join('. '),
+  );
+}
+
+function refuse(reason: string): never {
+  throw new AeronError('FILE_ACCESS', `nothing was changed, because ${reason}`);
+}

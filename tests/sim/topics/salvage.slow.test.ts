@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A single server with a damaged log or snapshot names a command, and works after it. See ADR 263. */
+import type { ClusterToolOptions } from '@aeron/cluster';
+import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { type Cluster, runTool } from '../cluster-nodes/operator/machine.ts';
+import { range, run, type Stage, texts } from './stage.ts';
+
+type Node = Stage['cluster']['nodes'][number];
+
+const SINGLE = {
+  nodes: 1,
+  allowsNodeFailures: true,
+  stepMs: 8,
+  properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' },
+};
+const COUNT = 80;
+const GARBAGE = Buffer.from('garbage');
+
+const textOf = (offset: number): string => `<message ${offset}>`.padEnd(5000);
+const recordingsOf = ({ disk }: Node, pattern: RegExp): string[] =>
+  disk.files().filter((path) => pattern.test(path.replace('/data/archive/', '')));
+
+/** Snapshots follow the messages 59 and 69, and the start of the log is purged. */
+async function fillAndKill({ client, cluster }: Stage): Promise<Node> {
+  const [node] = cluster.nodes as [Node];
+  const orders = await client.topic('orders');
+  for (const offset of range(COUNT)) {
+    await orders.publish(textOf(offset));
+    await (offset === 59 || offset === 69 ? cluster.snapshot() : undefined);
+  }
+  await cluster.until(() => !node.disk.files().includes('/data/archive/0-0.rec'));
+  node.kill();
+  cluster.permitLoss();
+  return node;
+}
+
+/** Where the log has a message. */
+function placeOf(node: Node, offset: number): [path: string, position: number] {
+  const places = recordingsOf(node, /^0-.*rec$/).map((path): [string, number] => [
+    path,
+    Buffer.from(node.disk.copy(path).data).indexOf(`<message ${offset}>`),
+  ]);
+  return places.find(([, position]) => position >= 0) as [string, number];
+}
+
+async function expectRefusal({ cluster }: Stage, node: Node): Promise<void> {
+  node.start();
+  await cluster.until(() => node.failure !== undefined || node.isReady);
+  expect(node.failure?.message).toContain('cluster-tool /data/cluster salvage');
+  await node.stop();
+}
+
+function salvage({ cluster }: Stage, node: Node, options: ClusterToolOptions = {}, killAfterMs?: number) {
+  return runTool(cluster as Cluster, node.host.name, ['/data/cluster', 'salvage'], killAfterMs, undefined, options);
+}
+
+async function expectService({ cluster, connect }: Stage, node: Node, count: number): Promise<void> {
+  node.start();
+  const orders = await (await connect()).topic('orders');
+  await orders.publish('new');
+  await cluster.until(() => recordingsOf(node, /^[0-4]-.*rec$/).length === 0);
+  node.losePower();
+  node.start();
+  expect(await texts(orders.read({ end: 'now' }))).toEqual([...range(count).map(textOf), 'new']);
+}
+
+it.each<[string, number, (node: Node) => unknown]>([
+  ['one wrong bit in the log', COUNT, (node) => node.disk.flip(...placeOf(node, 75))],
+  ['garbage in the log', 75, (node) => node.disk.overwrite(...placeOf(node, 75), GARBAGE)],
+  [
+    'garbage in the log, and a snapshot without any file',
+    75,
+    (node) => [
+      node.disk.overwrite(...placeOf(node, 75), GARBAGE),
+      recordingsOf(node, /^3[-.]/).map((path) => node.disk.delete(path)),
+    ],
+  ],
+  ['a log that is cut off', 75, (node) => node.disk.cut(...placeOf(node, 75))],
+  ['no log', 70, (node) => recordingsOf(node, /^0-.*rec$/).map((path) => node.disk.delete(path))],
+  [
+    'garbage in the log, and no commit file',
+    75,
+    (node) => [node.disk.overwrite(...placeOf(node, 75), GARBAGE), node.disk.delete('/data/archive/0.commit')],
+  ],
+  [
+    'one wrong bit in each snapshot',
+    COUNT,
+    (node) => recordingsOf(node, /^[1-4]-0.rec$/).map((path) => node.disk.flip(path, 50)),
+  ],
+  [
+    'garbage in the newest snapshot, and in the log before it',
+    65,
+    (node) => [
+      node.disk.overwrite('/data/archive/3-0.rec', 50, GARBAGE),
+      node.disk.overwrite(...placeOf(node, 65), GARBAGE),
+    ],
+  ],
+])('with %s, salvage keeps %i messages', (_, count, harm) =>
+  run(async (stage) => {
+    const node = await fillAndKill(stage);
+    harm(node);
+    await expectRefusal(stage, node);
+    const { text } = await salvage(stage, node);
+    expect(text).toMatch(count === COUNT ? /given up: nothing/ : /given up: lostLength=\d+/);
+    await expectService(stage, node, count);
+  }, SINGLE),
+);
+
+it('a dry run changes nothing, and an interrupted salvage can be repeated', () =>
+  run(async (stage) => {
+    const node = await fillAndKill(stage);
+    node.disk.overwrite(...placeOf(node, 75), GARBAGE);
+    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostLength=\d+/);
+    await expectRefusal(stage, node);
+    let killAfterMs = 1;
+    for (; !(await salvage(stage, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
+      node.losePower();
+    }
+    expect(killAfterMs).toBeGreaterThan(1);
+    await expectService(stage, node, 75);
+    await stage.cluster.until(() => recordingsOf(node, /rec$/).length === 3);
+  }, SINGLE));
+
+it('without any intact start, salvage changes nothing, and names the other ways', () =>
+  run(async (stage) => {
+    const node = await fillAndKill(stage);
+    recordingsOf(node, /^[1-4]-0.rec$/).forEach((path) => void node.disk.delete(path));
+    const { isDone, text } = await salvage(stage, node);
+    expect([isDone, text]).toEqual([false, expect.stringContaining(`${REMEDIES.RESTORE}. ${REMEDIES.FOUND}`)]);
+    node.wipeDisk();
+    node.start();
+    expect(await (await stage.connect()).topics()).toEqual([]);
+  }, SINGLE));
