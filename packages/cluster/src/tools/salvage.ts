@@ -249,7 +249,7 @@ function store(
     logOrigin: undefined,
     divergence: undefined,
     pendingCopies: [],
-    retiredRecordingIds: [...files.record.retiredRecordingIds, ...wreck.oldRecordingIds],
+    retiredRecordingIds: [...new Set([...files.record.retiredRecordingIds, ...wreck.oldRecordingIds])],
   };
   try {
     forgetRemoval(platform.files, directory);
