@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-topics` as an operator uses it, beside programs with drivers of their own. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
@@ -164,6 +164,12 @@ it('a standby that joins and a restored backup have the messages and the consume
   await clusterTool(backup, 'verify-backup', '@aeron/topics');
   expect(await tool(`restore ${backup} --directory ${join(root, 'copy')} --peers ${other}`)).toMatch(/^0 /);
   const sessionId = client.cluster.session?.clusterSessionId;
+  const files = join(root, 'copy', 'cluster', 'service-files', '0');
+  for (const name of readdirSync(files)) {
+    rmSync(join(files, name));
+  }
+  const repaired = await new Child(PROGRAM, ['repair', backup, '--directory', join(root, 'copy')]).ended;
+  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^mended: .*damagedLength=0/s) });
   serve('copy', '--self', other);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
   expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);

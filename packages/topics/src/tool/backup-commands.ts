@@ -74,6 +74,14 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
     run: ({ settings, ...call }, path) =>
       new ClusterTool(path, { ...call, pointId: settings.pointId }).run('verify-backup'),
   },
+  repair: {
+    group: GROUP,
+    usage: '<backup-dir>',
+    doc: 'Mends damaged messages in the --directory of a member, which may run. The others then get them from it.',
+    options: ['directory'],
+    run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
+      new ClusterTool(`${directory}/cluster`, call).run('repair', path),
+  },
   restore: {
     group: GROUP,
     usage: '<backup-dir>',
