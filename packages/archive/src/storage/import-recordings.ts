@@ -34,13 +34,12 @@ export function* importRecordings(
     for (const { facts, frames } of recordings) {
       const descriptor = catalog.add(facts);
       recordingIds.push(descriptor.recordingId);
-      // After a power cut, only a whole entry tells whose the segment files are.
-      catalog.update(descriptor.recordingId, {});
-      yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
       const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
       const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };
       catalog.putProtected(record, 'always');
       catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record); // this one throws
+      // The entry comes first, because after a power cut only it tells whose the segment files are.
+      yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
     }
   } finally {
     catalog.close();
