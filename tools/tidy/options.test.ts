@@ -54,7 +54,11 @@ function declarationOf(source: ts.SourceFile, name: string): ts.Node | undefined
 function reach(root: ts.Node): ts.Node[] {
   const nodes = new Set([root]);
   for (const node of nodes) {
-    node.forEachChild((child) => void (ts.isTypeNode(child) || nodes.add(child)));
+    node.forEachChild((child) => {
+      if (!ts.isTypeNode(child)) {
+        nodes.add(child);
+      }
+    });
     const isUse =
       ts.isIdentifier(node) &&
       ((node.parent as ts.NamedDeclaration).name !== node || ts.isShorthandPropertyAssignment(node.parent));

@@ -43,7 +43,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const points = backup.points.filter(({ id }) => id === (chosenId ?? id));
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
-  // A point that covers the target by itself comes first, and of those the oldest. So later runs don't change the choice.
+  // A point that covers the target by itself comes first, and of those the oldest. So later runs change nothing.
   const candidates = [...points, ...points.map((point) => backup.extended(point))];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;

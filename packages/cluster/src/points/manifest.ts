@@ -10,7 +10,7 @@ import { AeronError } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
-const VERSION = 1;
+const MANIFEST_VERSION = 1;
 const MAGIC = 'aeron-restore-point';
 
 /** The folder of the parts of log and snapshots. */
@@ -89,7 +89,7 @@ export interface RestorePoint extends CopiedFiles {
 
 export function encodeManifest(content: CopiedFiles): Uint8Array {
   const json = JSON.stringify(content);
-  return Buffer.from(`${MAGIC} ${VERSION} ${crc32(`${VERSION}${json}`)}\n${json}\n`);
+  return Buffer.from(`${MAGIC} ${MANIFEST_VERSION} ${crc32(`${MANIFEST_VERSION}${json}`)}\n${json}\n`);
 }
 
 /** @returns undefined if it is damaged. @throws AeronError FILE_ACCESS if it is too new. */
@@ -99,8 +99,8 @@ export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, p
   if (magic !== MAGIC || checksum !== String(crc32(`${version}${json}`))) {
     return undefined;
   }
-  if (version !== String(VERSION)) {
-    const facts = `path=${path} version=${version} supportedVersion=${VERSION}`;
+  if (version !== String(MANIFEST_VERSION)) {
+    const facts = `path=${path} version=${version} supportedVersion=${MANIFEST_VERSION}`;
     throw new AeronError('FILE_ACCESS', `a newer release has written this backup: ${facts}. Use that release`);
   }
   try {

@@ -3,7 +3,7 @@
 import type { Clock } from '@aeron/core/internal';
 
 const INTERVAL_NS = 2e9;
-const MIB = 1024 * 1024;
+const BYTES_PER_MIB = 1024 * 1024;
 
 export class Progress {
   /** All bytes that were handled. It grows while there is work. */
@@ -43,7 +43,10 @@ export class Progress {
     stage.doneLength += length;
     if (this.#clock.nanoTime() >= this.#dueNs) {
       this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
-      const [done, total] = [stage.doneLength / MIB, Math.max(stage.doneLength, stage.totalLength) / MIB];
+      const [done, total] = [
+        stage.doneLength / BYTES_PER_MIB,
+        Math.max(stage.doneLength, stage.totalLength) / BYTES_PER_MIB,
+      ];
       this.#print(
         `${stage.name}: ${done.toFixed(1)} of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`,
       );

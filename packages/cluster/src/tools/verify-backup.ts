@@ -65,7 +65,12 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
   const idsOf = (isDamaged: boolean): number[] =>
     points.filter((point) => partsOf(point).some(({ name }) => damaged.has(name)) === isDamaged).map(({ id }) => id);
   const facts = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
-  const advice = 'Run backup again. It makes an intact point, and mends the older ones that share its parts';
+  const advice =
+    idsOf(true).length > 0
+      ? 'Run backup again. It makes an intact point, and mends the parts that it shares. Other damage stays until its point is pruned'
+      : damaged.size > 0
+        ? 'The damaged log lies between two points, so only a restore with --to can need it'
+        : 'The other points do not need that manifest';
   throw new AeronError('FILE_ACCESS', `${facts}. ${advice}`);
 }
 

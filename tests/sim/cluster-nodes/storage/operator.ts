@@ -190,6 +190,8 @@ export class Operator {
           isJson: true,
           signal: new AbortController().signal,
           nowMs: site.cluster.nowMs,
+          connectTo: () => Promise.reject(new Error('there is no other server')),
+          showProgress: () => undefined,
           async *input() {},
           print: async (printed) => void lines.push(...printed),
           warn: (text) => site.cluster.note(text),
