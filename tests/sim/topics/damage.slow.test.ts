@@ -18,7 +18,9 @@ const damaged = (firstOffset: number, nextOffset: number) => ({
   data: { topic: 'clicks', firstOffset, nextOffset },
 });
 
-/** Makes three segments, with a batch for each message. Afterwards no member has the log that could write them again. */
+/**
+ * Makes three segments, with a batch for each message. Afterwards no member has the log that could write them again.
+ */
 async function fill({ client, cluster }: Stage): Promise<Topic> {
   const clicks = await client.topic('clicks', { maxBytes: '1m' });
   for (const offset of range(COUNT)) {

@@ -61,7 +61,9 @@ export function deleteByAge(topic: Topic, nowMs: number): boolean {
   return limits.some(({ keptOffset }) => keptOffset > log.firstOffset);
 }
 
-/** Whether the cut is still right. The settings may have changed, or a consumer was reset, since the leader found it. */
+/**
+ * Whether the cut is still right. The settings may have changed, or a consumer was reset, since the leader found it.
+ */
 export function mayCut(topic: Topic, { firstOffset, deletedTimeMs }: Cut, nowMs: number): boolean {
   const isAllowed = ({ timeMs, keptOffset }: AgeLimit): boolean => deletedTimeMs < timeMs && firstOffset <= keptOffset;
   const isInOldest = firstOffset > topic.log.firstOffset && firstOffset < topic.log.oldestSegmentEnd;

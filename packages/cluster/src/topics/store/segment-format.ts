@@ -4,7 +4,7 @@
  *
  * ```text
  * segment: batch | batch | … | index, once the segment is complete
- * batch:   f64 first offset | f64 time in ms | u32 count | u32 fingerprint before the batch | u32 fingerprint after it |
+ * batch:   f64 first offset | f64 time in ms | u32 count | u32 fingerprint before it | u32 fingerprint after it |
  *          records
  * index:   f64 first offset | f64 time in ms | u32 position | u32 fingerprint before it, for each block
  * ```

@@ -81,7 +81,9 @@ export class BlockCache {
   }
 }
 
-/** The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time. */
+/**
+ * The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time.
+ */
 const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
 
 /** Use it for one call. It remembers its last block, and would not notice that a repair has changed that. */

@@ -219,9 +219,17 @@ describe('events', () => {
     ann.call('place', 'eve');
     expect(bob.call(...valid('aeron.take', EVENTS))).toMatchObject({ messages: { length: 1 } });
     const refused = TAKE_RESULT.unpack(bob.call(...valid('aeron.take', EVENTS)));
-    expect(refused).toMatchObject({ messages: [], hidden: [], refusal: refusal('FORBIDDEN', /consumer=billing caller=bob/) });
+    expect(refused).toMatchObject({
+      messages: [],
+      hidden: [],
+      refusal: refusal('FORBIDDEN', /consumer=billing caller=bob/),
+    });
     bob.call(...valid('aeron.take', { ...EVENTS, count: 0, returned: refused.unread.map(({ lease }) => lease) }));
-    expect(ann.call(...valid('aeron.take', EVENTS))).toMatchObject({ messages: [], hidden: { length: 1 }, hasMore: false });
+    expect(ann.call(...valid('aeron.take', EVENTS))).toMatchObject({
+      messages: [],
+      hidden: { length: 1 },
+      hasMore: false,
+    });
   });
 
   it('show a caller only the consumers that it may use, while a topic shows all to its readers', () => {
