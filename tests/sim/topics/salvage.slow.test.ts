@@ -112,6 +112,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
     expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostLength=\d+/);
     await expectRefusal(stage, node);
+    await stage.cluster.advance('11s'); // a power cut can bring back the last heartbeat in the mark file
     let killAfterMs = 1;
     for (; !(await salvage(stage, node, {}, killAfterMs)).isDone && killAfterMs < 200; killAfterMs += 4) {
       node.losePower();
