@@ -3,6 +3,7 @@
 
 import { assert } from '@aeron/core/internal';
 import { type CallerInfo, type LimitFacts, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { Shares, type Usage } from '../../machine/shares.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
@@ -28,6 +29,8 @@ export interface DeletedLetters {
   readonly untilMs: number;
 }
 
+type DiskFacts = Pick<LimitFacts, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
+
 export class Holdings {
   readonly topicNames = new Shares();
   readonly consumerNames = new Shares();
@@ -43,9 +46,9 @@ export class Holdings {
   hasFreedMemory = false;
   /** The bytes with which each topic and each consumer is counted. */
   readonly #counted = new Map<Topic | Consumer, number>();
-  readonly #facts: Pick<LimitFacts, 'diskLength' | 'reserveLength'>;
+  readonly #facts: DiskFacts;
 
-  constructor(facts: Pick<LimitFacts, 'diskLength' | 'reserveLength'>) {
+  constructor(facts: DiskFacts) {
     this.#facts = facts;
   }
 
@@ -144,9 +147,13 @@ export class Holdings {
     );
   }
 
-  /** How many messages an outline may have. Outlines leave half of a share to the messages that workers need. */
+  /**
+   * How many messages an outline may have. Outlines leave half of a share to the messages that workers need. At a low
+   * disk they are short, or a short reset would put long notes into the reserve.
+   */
   outlineLimitOf({ owner }: SharedConsumer): number {
-    return this.heldMemory.isFull(owner, this.heldLimit / 2) ? SURE_OUTLINE_COUNT : OUTLINE_COUNT;
+    const isScarce = this.#facts.diskLevel !== DISK_OK || this.heldMemory.isFull(owner, this.heldLimit / 2);
+    return isScarce ? SURE_OUTLINE_COUNT : OUTLINE_COUNT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {

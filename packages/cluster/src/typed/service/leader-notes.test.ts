@@ -6,6 +6,7 @@ import { decode } from '@aeron/services/wire/encoding';
 import { bufferOf, decodeRecord, encodeRecord } from '@aeron/services/wire/records';
 import { READ_RESULT, TAKE_RESULT } from '@aeron/services/wire/results';
 import fc from 'fast-check';
+import { DISK_LOW } from '../../consensus/disk-levels.ts';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
 import { valid } from './fixtures/valid-inputs.ts';
 
@@ -85,6 +86,15 @@ it('the many consumers of one owner do not delay the note for another', () => {
   expect(service.notes).toHaveLength(5);
   service.logNotes();
   expect(range(50).flatMap((index) => take({ consumer: `c${index}` }).messages)).toHaveLength(50);
+});
+
+it('at a low disk, a short command causes only a short note', () => {
+  const { service, client, publish } = start();
+  range(500).forEach(() => void publish(Buffer.from('old')));
+  service.state.scalars.diskLevel = DISK_LOW;
+  service.holdsNotes = true;
+  client.call(...valid('aeron.join'));
+  expect(Buffer.concat(service.notes).length).toBeLessThan(1000);
 });
 
 it('whatever is damaged, verify names exactly the unreadable messages, and all others serve after their loss', () => {
