@@ -102,7 +102,7 @@ export class Operator {
     for (const node of this.points.length > 0 ? cluster.nodes : []) {
       await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'repair', this.#mountBackup(node)]);
     }
-    const losses = await this.#topicsTool<{ firstOffset: number; nextOffset: number }>('accept-loss', name);
+    const losses = await this.#site.within('giving up messages', this.#acceptLoss(name));
     for (const { firstOffset, nextOffset } of losses) {
       ledger.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
     }
@@ -152,6 +152,20 @@ export class Operator {
       await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'force-new-cluster']);
       site.start([node]);
       await wait(() => cluster.nodes.every(isReady));
+    }
+  }
+
+  /** While a member may still have a copy, the command says to start all members, and to try again. */
+  async #acceptLoss(name: string): Promise<{ readonly firstOffset: number; readonly nextOffset: number }[]> {
+    try {
+      return await this.#topicsTool('accept-loss', name);
+    } catch (error) {
+      if (!String(error).includes('and try again')) {
+        throw error;
+      }
+      await this.awaitService();
+      await this.#site.cluster.advance(2000);
+      return this.#acceptLoss(name);
     }
   }
 
