@@ -111,6 +111,8 @@ export interface RequestListener {
   runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
   /** A version has begun, or its migration has failed. */
   onSwitch(isUpgrade: boolean): void;
+  /** Messages were given up. Backups and repairs ask for them until a snapshot says so. */
+  onLoss?(): void;
   /** A command, a timer or a migration has run. */
   onChange(): void;
   /** An entry has ended, and its answers are about to be sent. */
@@ -411,7 +413,11 @@ export class Requests {
       return OUT_OF_ORDER;
     }
     caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
-    return applyBuiltIn(this.#dependencies, session, name, command);
+    const execution = applyBuiltIn(this.#dependencies, session, name, command);
+    if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
+      this.#listener.onLoss?.();
+    }
+    return execution;
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {

@@ -57,7 +57,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let requests: Requests;
   /** Empty if the start has failed. */
   let closeables: readonly { close(): void }[] = [];
-  /** True after an upgrade. The snapshot lets the next release drop the old rules. */
+  /** True after a loss, and after an upgrade, whose snapshot lets the next release drop the old rules. */
   let isSnapshotDue = false;
   let cluster: Cluster;
   let rules: Rules;
@@ -65,10 +65,10 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   function run(): void {
     const announcer = new Announcer(cluster, state, options);
     /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
-    const planWork = (isUpgrade: boolean): void => {
+    const planWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state.scalars.version, state.scalars.failedVersion);
       let requestAtNs = Number.NEGATIVE_INFINITY;
-      isSnapshotDue ||= isUpgrade;
+      isSnapshotDue ||= needsSnapshot;
       service.doBackgroundWork = (nowNs) => {
         if (isSnapshotDue && nowNs >= requestAtNs) {
           requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
@@ -88,6 +88,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       run: (call, execute) => observer.run(call, execute),
       runTopicQuery: (name, answer) => observer.runTopicQuery(name, answer),
       onSwitch: planWork,
+      onLoss: () => planWork(true),
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
         cluster.addToDigest(state.scalars.resultHash);
