@@ -9,6 +9,7 @@ export { openReplay, type ReplayTarget, settled } from './client/replay/open-rep
 export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
+export { isOutOfSpace } from './recorder/next-segment.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
 export { readCommitFile } from './storage/commit-file.ts';
 export { importRecordings } from './storage/import-recordings.ts';

@@ -7,6 +7,7 @@
  *     first copy ─▶ recording.log and node-state.dat ─▶ second copy
  */
 
+import { isOutOfSpace } from '@aeron/archive/internal';
 import {
   AeronError,
   type Files,
@@ -262,7 +263,7 @@ export class MemberFiles {
     this.#completeBackground();
     const names = NAMES.filter((name) => !this.#agrees(name, this.#record));
     this.#write({ ...this.#record, commitPosition: this.#commitPosition }, names);
-    this.#reportRestored(names);
+    this.#reportRestored(names.filter((name) => this.#agrees(name, this.#record)));
   }
 
   /** Stores the commit position in both copies. */
@@ -341,8 +342,24 @@ export class MemberFiles {
     }
   }
 
-  /** @returns undefined if the file had to be replaced. Then it is on the disk. */
+  /**
+   * The record has all of recording.log, and the scrub completes that file later. So a member whose disk is full can
+   * still start, and note that it deletes something.
+   */
   #writeFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
+    try {
+      return this.#putFile(record, name, sync);
+    } catch (error) {
+      if (name !== RECORDING_LOG_NAME || !isOutOfSpace(error) || this.#lengthOf(name) >= record.recordingLog.length) {
+        throw error;
+      }
+      this.#onError(toError(error));
+      return undefined;
+    }
+  }
+
+  /** @returns undefined if the file had to be replaced. Then it is on the disk. */
+  #putFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
     const length = this.#lengthOf(name);
     const isInPlace = {
       [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,

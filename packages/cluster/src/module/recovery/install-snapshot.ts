@@ -8,6 +8,7 @@
  * gets the rest of the log from the leader. The old recordings stay until then, if there is room for them.
  */
 
+import { isOutOfSpace } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addPublication } from '@aeron/client/internal';
 import {
@@ -109,8 +110,15 @@ export function canRepair({ config, roster }: ModuleDependencies): boolean {
 
 /** A running service can't load a snapshot, so this is left to the next start. @returns the error to throw. */
 export function requestInstall(dependencies: ModuleDependencies, repairCause: RepairCause): AgentTerminationError {
-  if (canRepair(dependencies)) {
-    dependencies.memberFiles.change({ repairCause });
+  try {
+    if (canRepair(dependencies)) {
+      dependencies.memberFiles.change({ repairCause });
+    }
+  } catch (error) {
+    // An earlier change may have made the record too long for the disk. The restart drops that change.
+    if (!isOutOfSpace(error)) {
+      throw error;
+    }
   }
   return restartRequest(repairCause.reason);
 }
