@@ -73,6 +73,7 @@ const NIGHTLY_STEPS = [
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
   ['simulated-rights', 'npm run sim -- --scenario rights --first random --minutes 10 --workers 2'],
   ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
+  ['simulated-storage', 'npm run sim -- --scenario storage --first random --minutes 20 --workers 2'],
   [
     'simulation',
     'npm run sim -- --except cluster-nodes,cluster-operator,rights,storage,topics --first random --minutes 6 --workers 2',

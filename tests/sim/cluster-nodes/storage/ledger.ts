@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the server must hold and what it may hold, now or at a position of its log. */
-import type { Topic, TopicClient } from '@aeron/topics';
+import type { Message, Topic, TopicClient } from '@aeron/topics';
 
 export const VALUE_LENGTH = 3000;
+const READER_COUNT = 8;
 /** Retention by size deletes an eighth at a time, and a message has some bytes besides its value. */
 const SURELY_KEPT_SHARE = 0.5;
 
@@ -59,10 +60,27 @@ export class Ledger {
   }
 }
 
+/** With the short terms of the simulation, one reader gets one message for each round trip. */
+async function readInSlices(topic: Topic, firstOffset: number, nextOffset: number): Promise<Message[]> {
+  const messages: Message[] = [];
+  const offsetAt = (index: number): number =>
+    firstOffset + Math.floor(((nextOffset - firstOffset) * index) / READER_COUNT);
+  const readSlice = async (_: unknown, index: number): Promise<void> => {
+    for await (const message of topic.read({
+      from: { offset: offsetAt(index) },
+      end: { offset: offsetAt(index + 1) },
+    })) {
+      messages.push(message);
+    }
+  };
+  await Promise.all(Array.from({ length: READER_COUNT }, readSlice));
+  return messages;
+}
+
 async function compareTopic(topic: Topic, writes: ReadonlyMap<number, Write>): Promise<void> {
-  const { firstOffset, maxBytes, bytes } = await topic.info();
+  const { firstOffset, nextOffset, maxBytes, bytes } = await topic.info();
   const seen = new Set<number>();
-  for await (const { offset, value } of topic.read({ end: 'now' })) {
+  for (const { offset, value } of await readInSlices(topic, firstOffset, nextOffset)) {
     const serial = Number.parseInt(value.toString('latin1', 0, 12), 10);
     const write = writes.get(serial);
     if (!write || seen.has(serial) || !value.equals(contentOf(serial)) || (write.stored?.offset ?? offset) !== offset) {
