@@ -58,6 +58,15 @@ const CANDIDATES: readonly Candidate[] = [
   ({ messages }) => messages.map(({ lease }) => lease),
   ({ messages }) => messages.slice(0, 200).map(({ lease }) => ({ lease, durationMs: MAX_DURATION_MS })),
   ({ messages }) => messages.slice(0, MAX_FAILED_COUNT).map(({ lease }) => ({ lease, error: 'e'.repeat(100) })),
+  ...constants({
+    segmentOffset: 0,
+    segmentFingerprint: 0,
+    position: 0,
+    end: 100,
+    firstOffset: 0,
+    nextOffset: 1,
+    fingerprint: 1,
+  }),
   ...constants([HOSTILE_HOST], [], TOPIC_RIGHTS, null),
 ];
 

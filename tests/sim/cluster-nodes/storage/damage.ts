@@ -41,9 +41,10 @@ export function damageAll(site: Site, operator: Operator): Promise<void> {
 export async function damageRecording(site: Site, operator: Operator): Promise<void> {
   const { nodes, random } = site.cluster;
   const vandal = new Vandal(random.fork(), ['.rec']);
+  await operator.backUp(); // the damage may leave nothing else
   await site.publish('churn', 3 * UNIT_LENGTH + random.nextInt(UNIT_LENGTH));
   site.stop();
-  for (let count = random.nextBetween(1, 3); count > 0; count--) {
+  for (let count = random.nextBetween(1, 5); count > 0; count--) {
     vandal[random.pick(['flip', 'flip', 'overwrite', 'cut', 'delete'] as const)](nodes[0] as SimulatedNode);
   }
   site.start();

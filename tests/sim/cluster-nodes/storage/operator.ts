@@ -100,7 +100,7 @@ export class Operator {
       return 0;
     }
     for (const node of this.points.length > 0 ? cluster.nodes : []) {
-      await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'repair', this.#mountBackup(node)]);
+      await this.#repair(node);
     }
     const losses = await this.#site.within('giving up messages', this.#acceptLoss(name));
     for (const { firstOffset, nextOffset } of losses) {
@@ -132,7 +132,7 @@ export class Operator {
         throw new Error(`restore fails: ${text}`);
       }
     }
-    site.ledger = point.ledger;
+    site.ledger = point.ledger.at(point.logPosition);
     site.start(nodes);
   }
 
@@ -143,16 +143,45 @@ export class Operator {
     const isReady = (node: SimulatedNode): boolean =>
       node.isReady && node.leadershipTermId === cluster.leader?.leadershipTermId;
     const advised = (): SimulatedNode | undefined =>
-      cluster.nodes.find(({ failure }) => failure?.message.includes('force-new-cluster'));
+      cluster.nodes.find(({ failure }) => failure?.message.includes(`cluster-tool ${CLUSTER_DIRECTORY} salvage`));
     const wait = (condition: () => boolean) => site.within('readiness', cluster.until(condition, LIVENESS_LIMIT_MS));
     await wait(() => cluster.nodes.every(isReady) || advised() !== undefined);
     const node = advised();
     if (node !== undefined) {
-      site.stop([node]);
-      await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'force-new-cluster']);
-      site.start([node]);
+      await this.#salvage(node);
       await wait(() => cluster.nodes.every(isReady));
     }
+  }
+
+  /** If nothing is left to go on with, the command says to restore a backup. */
+  async #salvage(node: SimulatedNode): Promise<void> {
+    const site = this.#site;
+    const point = this.points.at(-1);
+    site.count('salvage');
+    site.stop();
+    site.cluster.permitLoss();
+    const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
+    if (isDone) {
+      const keptPosition = figureOf('logPosition', /^kept: .*/m.exec(text)?.[0] ?? '');
+      site.ledger = text.includes('given up: nothing') ? site.ledger : site.ledger.at(keptPosition);
+      site.start();
+    } else if (point !== undefined && text.includes('To go back to a backup')) {
+      await this.restore(point, site.cluster.nodes);
+    } else {
+      throw new Error(`no way back to service: salvage fails: ${text}`);
+    }
+  }
+
+  /** A crash of the machine ends the command, and it is run again. */
+  async #repair(node: SimulatedNode): Promise<void> {
+    const { crashCount } = this.#site;
+    await this.#clusterTool(
+      node.host.name,
+      [CLUSTER_DIRECTORY, 'repair', this.#mountBackup(node)],
+      {},
+      LIVENESS_LIMIT_MS,
+    );
+    return crashCount === this.#site.crashCount ? undefined : this.#repair(node);
   }
 
   /** While a member may still have a copy, the command says to start all members, and to try again. */
