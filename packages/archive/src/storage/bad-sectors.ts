@@ -4,7 +4,7 @@ import type { OpenFile } from '@aeron/core/internal';
 import { SECTOR_LENGTH } from './commit-file.ts';
 import { PAGE_LENGTH } from './recording-end.ts';
 
-function rethrowUnlessBadSector(error: unknown): void {
+export function rethrowUnlessBadSector(error: unknown): void {
   if ((error as { readonly code?: unknown }).code !== 'EIO') {
     throw error;
   }

@@ -44,6 +44,8 @@ export class FrameCursor {
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
   offset = 0;
+  /** Without it, the walk is slow, but gets as far as the frame that has a bad sector. */
+  readsAhead = true;
   readonly #facts: FrameFacts;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
@@ -107,9 +109,13 @@ export class FrameCursor {
       }
       const hole = this.#reader.nextHole(this.position);
       // Read no further: some file systems report a hole as data once it was read.
-      const readLength = Math.min(READ_LENGTH, (hole ?? Number.MAX_SAFE_INTEGER) - this.position);
+      const readLength = Math.min(
+        this.readsAhead ? READ_LENGTH : length,
+        (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
+      );
       this.#knowsHoles = hole !== undefined;
       this.#bufferPosition = this.position;
+      this.#bufferLength = 0; // the read may fail
       this.#bufferLength = this.#reader.read(this.position, this.buffer.bytes, 0, readLength);
     }
     this.offset = this.position - this.#bufferPosition;

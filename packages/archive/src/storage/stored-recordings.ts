@@ -9,6 +9,7 @@ import {
 import { AeronError, AtomicBuffer, type Files } from '@aeron/core/internal';
 import { spanAt } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
+import { rethrowUnlessBadSector } from './bad-sectors.ts';
 import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
 import { readCommitFile } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
@@ -82,7 +83,7 @@ function* framesOf(
   const frame = new FrameCursor(store, recording, from);
   try {
     while (frame.endPosition < to) {
-      const isRead = frame.next() && frame.isWritten !== false;
+      const isRead = advance(frame) && frame.isWritten !== false;
       const { buffer, offset, frameLength, endPosition: position } = frame;
       const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
       if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame)) {
@@ -101,6 +102,17 @@ function* framesOf(
     }
   } finally {
     frame.close();
+  }
+}
+
+/** As `next`. A bad sector must not cost the intact frames that are read together with it. */
+function advance(frame: FrameCursor): boolean {
+  try {
+    return frame.next();
+  } catch (error) {
+    rethrowUnlessBadSector(error);
+    frame.readsAhead = false;
+    return frame.next();
   }
 }
 
