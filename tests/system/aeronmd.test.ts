@@ -133,9 +133,14 @@ describe('aeronmd', () => {
 
   it('refuses a directory that is in use, and takes over that of a killed driver', async () => {
     const directory = newDirectory();
-    const { child, ended } = await startDriver(directory);
+    const first = await startDriver(directory);
     const refused = await start(`-Daeron.dir=${directory}`).ended;
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('ACTIVE_DRIVER') });
+    const [, pid, signal] = /pid=(\d+).*send (\w+) to that process/.exec(refused.stderr) ?? [];
+    expect(Number(pid)).toBe(first.child.pid);
+    process.kill(Number(pid), signal);
+    await first.ended;
+    const { child, ended } = await startDriver(directory);
     child.kill('SIGKILL');
     await ended;
     await new Promise((resolve) => setTimeout(resolve, 200)); // until the last heartbeat is too old

@@ -66,7 +66,7 @@ describe('finding the driver', () => {
   mistake('two drivers use the same directory', async () => {
     const said = await refusal(MediaDriver.launch({ aeronDirectoryName: directory }));
     expect(said).toMatch(
-      /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(driver-tool terminate\)/,
+      /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(send SIGTERM to that process\)/,
     );
     expect(said).toContain('another directory for this one (aeron.dir)');
   });

@@ -57,7 +57,8 @@ const OWN_ENTRIES: ReadonlySet<string> = new Set([
 
 const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
 
-const ACTIVE_HINT = 'stop it (driver-tool terminate), or use another directory for this one (aeron.dir)';
+/** By default a driver denies the request of `driver-tool terminate`. */
+const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use another directory for this one (aeron.dir)';
 
 /** The process id alone proves nothing, because the process can be in another container. */
 function killedHint(driverTimeoutMs: number): string {
