@@ -16,7 +16,6 @@ import { until } from '../support/until.ts';
 const LIMIT_MS = 200_000;
 const PACKAGES = join(__dirname, '..', '..', 'packages');
 const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');
-const CLUSTER_TOOL = join(PACKAGES, 'cluster/dist/bin/cluster-tool.js');
 
 jest.setTimeout(LIMIT_MS);
 useTimeouts(LONG_LEADER_TIMEOUTS);
@@ -150,7 +149,7 @@ it('a trace goes from the producer into the worker', async () => {
 
 it('a standby that joins and a restored backup have the messages and the consumers', async () => {
   const clusterTool = async (...args: string[]): Promise<void> =>
-    expect(await new Child(CLUSTER_TOOL, args).ended).toMatchObject({ code: 0 });
+    expect(await new Child(PROGRAM, ['cluster-tool', ...args]).ended).toMatchObject({ code: 0 });
   await clusterTool(join(root, 'first', 'cluster'), 'snapshot');
   await trips.publish('after the snapshot');
   const messages = await tool('tail trips --end now --json');

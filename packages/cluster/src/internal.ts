@@ -3,4 +3,5 @@
 
 export { memberAt } from './config/cluster-members.ts';
 export { servedMemberSettings } from './launcher/serve.ts';
+export { clusterToolProgram } from './tools/program.ts';
 export { clusterToolSettings } from './tools/tool-call.ts';

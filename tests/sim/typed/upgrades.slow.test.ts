@@ -71,6 +71,8 @@ describe('an upgrade', () => {
       await (await connect()).transfer(pay(1));
       deploy(node, bankV2Alone);
       expect(await refusalOf(cluster, node)).toMatch(/version=1 knownVersions=2 .*code that still has this version/);
+      deploy(node, bankV2);
+      expect(await (await connect()).balance('b')).toBeGreaterThan(1000n);
     });
   });
 
@@ -228,6 +230,10 @@ describe('changed code under an unchanged version', () => {
         }
         deploy(node, bankV1);
         expect(await client.balance('b')).toBe(2000n);
+        deploy(node, bankWith({}, { fee: 1n }));
+        node.disk.delete(/new results, delete (\S+)/.exec(String(await refusalOf(cluster, node)))?.[1] ?? '');
+        deploy(node, bankWith({}, { fee: 1n }));
+        expect(await client.balance('b')).toBeUndefined(); // with the fee, the transfer was refused
       },
     );
   });

@@ -4,10 +4,11 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
+import { ArchiveStage } from '../testing/archive-stage.ts';
 import { oldCatalog } from '../testing/old-catalog.ts';
 import { migrate } from './migrate.ts';
 
-const HOST = 'archive';
+const HOST = 'archive-host';
 const DIRECTORY = '/var/archive';
 const CONFIG = { archiveDirectoryName: DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 };
 const TERM = 64 * 1024;
@@ -89,6 +90,17 @@ it('converts the catalog of version 2, and every recording stays as it was', asy
   output.length = 0;
   await run();
   expect(output).toHaveLength(3); // nothing left to do
+});
+
+it('an archive refuses an old directory, names migrate, and starts after it', async () => {
+  writeDirectory(2, []);
+  const stage = new ArchiveStage(world);
+  const start = () => stage.startArchive({ archiveDirectoryName: DIRECTORY });
+  await stage.startDriver();
+  await expect(start()).rejects.toThrow('archive-tool <directory> migrate');
+  await run();
+  await start();
+  await stage.stopArchive();
 });
 
 it('renames the segment files of version 1, also if the disk fails at any call', async () => {

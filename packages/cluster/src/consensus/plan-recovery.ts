@@ -106,6 +106,8 @@ export interface Verdict {
  */
 const MAX_UNSTORED_TERMS = 1024;
 
+export const NO_LOG_REASON = 'the archive does not have the log';
+
 const lacks = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });
 
 const ROWS = {
@@ -115,7 +117,7 @@ const ROWS = {
     const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
   },
-  LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', 'the archive does not have the log'),
+  LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', NO_LOG_REASON),
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
     lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),

@@ -1,29 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Why a member does not start, and what the operator can do. The operator of the random runs finds these remedies in
- * the messages and carries them out, so each must work wherever a row offers it. See ADR 217.
+ * the messages and carries them out, so each must work wherever a row offers it. See ADR 217 and ADR 264.
  */
 import { ConfigurationError } from '@aeron/core';
 
 export const REMEDIES = {
-  JOIN: 'To bring it into the running cluster, start it with empty directories and aeron.cluster.join; if that cluster does not list its address, run add-member first',
-  RESTORE: 'To go back to a backup, stop all members, and restore the same backup into empty directories on each',
-  NAME_MEMBERS: 'For other members or addresses, restore again, and name all members after the two directories',
-  FORCE: 'To go on from the data of one member or standby, stop all members, and run force-new-cluster on that one',
+  JOIN: 'To bring it into the running cluster, start it with empty directories and join (aeron.cluster.join); if that cluster does not list its address, first run on a member: cluster-tool CLUSTER_DIR add-member ADDRESS',
+  RESTORE:
+    'To go back to a backup, stop all members, and restore the same backup into empty directories on each: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR',
+  NAME_MEMBERS:
+    'For other members or addresses, restore again on each, and name all members: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR ADDRESSES',
+  FORCE:
+    'To go on from the data of one member or standby, stop all members, and run on that one: cluster-tool CLUSTER_DIR force-new-cluster',
   SALVAGE:
     'To go on with the intact part of the data of this member, stop all members, and run salvage, which with --dry-run only says what it would give up',
-  FOUND: 'For a new cluster without data, stop all members, and empty their directories',
+  FOUND: 'For a new cluster without data, stop all members, empty their directories, and give all the same peers',
   OWN_DIRECTORIES: 'Give this member its own directories, or empty ones, which it fills from the other members',
+  OWN_ARCHIVE:
+    'If the archive directory of this member is not mounted or was exchanged, stop the member, and put it back',
   OWN_ADDRESS: 'To keep its data, start it at the address that the cluster lists',
-  UNSET_JOIN: 'To go on alone, unset aeron.cluster.join',
-  UPDATE_JOIN: 'If that is its cluster, name the present members in aeron.cluster.join',
+  UNSET_JOIN: 'To go on alone, unset join (aeron.cluster.join)',
+  UPDATE_JOIN: 'If that is its cluster, name the present members in join (aeron.cluster.join)',
   NAME_FOUNDERS: 'To go on with the others, name all of them in peers (aeron.cluster.members)',
   NAME_PEERS: 'If all members have new addresses, name these in peers (aeron.cluster.members) of each member',
 } as const;
 
 export type Remedy = keyof typeof REMEDIES;
 
-const REFUSALS = {
+export const REFUSALS = {
   REMOVED: { problem: 'the directory belongs to a member that was removed', remedies: ['JOIN'] },
   IS_BACKUP: { problem: 'the directory is a backup, on which no member may run', remedies: ['RESTORE'] },
   RESTORE_INCOMPLETE: { problem: 'the restore into this directory was interrupted', remedies: ['RESTORE', 'JOIN'] },
@@ -60,6 +65,11 @@ const REFUSALS = {
   },
   MOVED: { problem: 'this member has another address in the cluster', remedies: ['OWN_ADDRESS', 'JOIN'] },
   NO_SOURCE: { problem: 'no other member can repair this one', remedies: ['SALVAGE', 'RESTORE'] },
+  NO_LOG: {
+    problem: "no other member can repair this one, whose archive directory is missing or can't be read",
+    remedies: ['OWN_ARCHIVE', 'SALVAGE', 'RESTORE'],
+  },
+  OTHER_LOG: { problem: 'the archive directory belongs to another member', remedies: ['OWN_ARCHIVE', 'RESTORE'] },
 } as const satisfies Record<string, { readonly problem: string; readonly remedies: readonly Remedy[] }>;
 
 export interface Refusal {

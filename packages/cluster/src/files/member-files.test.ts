@@ -157,7 +157,7 @@ it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other memb
   for (const name of names) {
     write(name, new Uint8Array());
   }
-  expect(() => open(false)).toThrow('restore the member from a backup');
+  expect(() => open(false)).toThrow('To go back to a backup');
   open();
   expect(open().record.repairCause?.kind).toBe('LOST');
 });

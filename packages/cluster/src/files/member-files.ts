@@ -24,6 +24,7 @@ import {
 } from '@aeron/core/internal';
 import type { StoredMembership } from '../consensus/addresses.ts';
 import { votersOf } from '../consensus/configuration.ts';
+import { REMEDIES } from '../consensus/refusals.ts';
 import {
   COPY_NAMES,
   changeOf,
@@ -290,8 +291,9 @@ export class MemberFiles {
     const isAlone =
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
     if (isLost && (!canRepair || isAlone)) {
-      const advice = `restore the member from a backup, or delete ${COPY_NAMES.join(' and ')} to trust the other files`;
-      throw new AeronError('FILE_ACCESS', `${found.repairCause?.reason}: path=${this.#directory}; ${advice}`);
+      const paths = COPY_NAMES.map((name) => this.#pathOf(name)).join(' and ');
+      const advice = `To trust the other files, and give up what they lack, copy the directories, and then delete ${paths}. ${REMEDIES.RESTORE}`;
+      throw new AeronError('FILE_ACCESS', `${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Otherwise a crash has interrupted a change, which is not damage.

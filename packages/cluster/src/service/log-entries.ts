@@ -267,7 +267,7 @@ export class LogReader {
 
 const SUBJECT = 'version';
 const UPGRADE_ADVICE =
-  'go back to the version of the log, end the cluster with "cluster-tool shutdown", which takes a snapshot, and upgrade all members';
+  'go back to the version of the log, end the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /** A rolling restart must not go on before the other members could vote on the results. */
 const VOTE_DURATION_NS = 2e9;
 

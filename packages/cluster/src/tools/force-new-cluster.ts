@@ -3,7 +3,7 @@
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
-import { remedyText } from '../consensus/refusals.ts';
+import { REMEDIES, remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, readNewestCopy } from '../files/member-record.ts';
 import { forgetRemoval } from '../files/removal-note.ts';
@@ -64,7 +64,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (history: New
   call.print(
     call.settings.isDryRun
       ? 'This was a dry run: nothing was changed.'
-      : `Member ${own.id} is now the only member of a new cluster. Start it, and let others join it with empty directories.`,
+      : `Member ${own.id} is now the only member of a new cluster. Start it, and then each other member in turn. ${REMEDIES.JOIN}`,
   );
   return EXIT_SUCCESS;
 }

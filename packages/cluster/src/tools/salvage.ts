@@ -130,7 +130,9 @@ export function salvage(call: ClusterToolCall): Promise<number> {
       return EXIT_SUCCESS;
     }
     store(call, wreck, remains, history, await runDiskTask(call, copyRemains(call, wreck, remains)));
-    print(`The member is salvaged. Start it${hasOthers ? ', and let the others join it with empty directories' : ''}.`);
+    print(
+      `The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${REMEDIES.JOIN}` : '.'}`,
+    );
     print('That start deletes what is given up. To keep it for an examination, copy the directories first.');
     return EXIT_SUCCESS;
   });

@@ -3,10 +3,10 @@
 /** The program aeron-topics: a member of a topic server, or a client of one. Those commands are in tool/commands.ts. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { servedMemberSettings } from '@aeron/cluster/internal';
+import { clusterToolProgram, servedMemberSettings } from '@aeron/cluster/internal';
 import { CallError } from '@aeron/cluster/typed';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
-import { type ProgramCall, runProgram } from '@aeron/core/program';
+import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
 import { connect, serve, type TopicClient } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
@@ -26,6 +26,12 @@ const ALL: Readonly<
     onlyLogs: true,
     run: (call) => runServer(call, call.resolve()),
   },
+  [clusterToolProgram.name]: {
+    group: 'Server',
+    usage: '[arguments...]',
+    doc: 'Runs cluster-tool, which some errors name. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.',
+    run: () => Promise.reject(new ConfigurationError('no option may stand before the word cluster-tool')),
+  },
   ...Object.fromEntries([
     ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
       name,
@@ -37,7 +43,7 @@ const ALL: Readonly<
 
 type Call = ProgramCall<typeof toolSettings>;
 
-void runProgram({
+const program: Program<typeof toolSettings> = {
   name: 'aeron-topics',
   description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.\nFor rights, write ${RIGHTS}.`,
   commands: ALL,
@@ -59,12 +65,29 @@ void runProgram({
     'aeron-topics grant mailer read,consume trips --security-key-file node.key',
   ],
   isServer: process.argv.includes('serve'),
-  advise: (error) => (error instanceof CallError ? [] : undefined),
+  advise,
   run: async (call) => {
     const [name = '', ...args] = call.arguments;
     return findCommand(ALL, name, args).run(call, name, args).catch(asUsageError);
   },
-});
+};
+
+// A global installation and pnpm put only the programs of this package on the path.
+if (process.argv[2] === clusterToolProgram.name) {
+  void runProgram(clusterToolProgram, process.argv.slice(3));
+} else {
+  void runProgram(program);
+}
+
+function advise(error: Error): string[] | undefined {
+  if (error.message.includes(`${clusterToolProgram.name} `)) {
+    return [
+      'If your shell does not find that program, write: aeron-topics cluster-tool',
+      'CLUSTER_DIR and ARCHIVE_DIR are the folders cluster and archive in the --directory of a member.',
+    ];
+  }
+  return error instanceof CallError ? [] : undefined;
+}
 
 async function runOnBackup({ resolve, signal, sources, has }: Call, name: string, [path = '']: string[]) {
   return BACKUP_COMMANDS[name]?.run(

@@ -289,7 +289,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   const { topicDiskLength } = (await call.client.status({ signal: call.signal })).diskLimits;
   if (info.maxBytes >= topicDiskLength) {
     const facts = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
-    const advice = 'Lower --max-bytes, or raise topicDiskLength with cluster-tool set-limit';
+    const advice = 'Lower --max-bytes, or raise the limit with cluster-tool CLUSTER_DIR set-limit topicDiskLength SIZE';
     call.warn(
       `publishing will stop at the share of a single publisher, before the topic reaches its size: ${facts}. ${advice}`,
     );

@@ -330,6 +330,7 @@ export class Operator {
         }),
       SALVAGE: false,
       FOUND: false,
+      OWN_ARCHIVE: false,
       OWN_DIRECTORIES:
         isKept &&
         this.leader !== undefined &&

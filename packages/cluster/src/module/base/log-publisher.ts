@@ -145,6 +145,7 @@ export class LogPublisher {
 function throwUnusable(): never {
   throw new AeronError(
     'MAX_POSITION_EXCEEDED',
-    'the log has reached its last position: take a snapshot, stop all members, and begin a new log from it',
+    'the log has reached its last position. To begin a new log from the newest snapshot, and give up the calls after it, ' +
+      'stop all members, and run on each that has it: cluster-tool CLUSTER_DIR seed-recording-log-from-snapshot',
   );
 }

@@ -427,7 +427,7 @@ export class MemberChanges {
       (!isSecure(aeron) &&
         authenticator === ALLOW_ALL_AUTHENTICATOR &&
         authorisationService.isAuthorised(CLUSTER_SCHEMA.id, JOIN_TEMPLATE_ID, undefined, new Uint8Array(0)));
-    const advice = `On a member, first run: cluster-tool <directory> add-member ${addressOf(joining)}${isStandby ? ' standby' : ''}`;
+    const advice = `On a member, first run: cluster-tool CLUSTER_DIR add-member ${addressOf(joining)}${isStandby ? ' standby' : ''}`;
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }
 

@@ -354,7 +354,7 @@ export function settingsDifference(
   const difference = formatDifference(own, found);
   if (difference === undefined && hasOtherRules(own, found.appVersion)) {
     const versions = `found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
-    return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs "cluster-tool shutdown"`;
+    return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs all members on the old version, and then on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
   return difference;
 }

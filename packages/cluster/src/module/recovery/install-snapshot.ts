@@ -22,7 +22,7 @@ import {
 } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
-import type { RepairCause } from '../../consensus/plan-recovery.ts';
+import { NO_LOG_REASON, type RepairCause } from '../../consensus/plan-recovery.ts';
 import {
   historyText,
   mayDiscardEarly,
@@ -415,7 +415,7 @@ export class Installer {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
       readiness.report(REPAIR_SUBJECT, problem);
       const advice = repairCause.isForeign
-        ? 'Give each member its own archive directory'
+        ? REMEDIES.OWN_ARCHIVE
         : `${remedyText('SALVAGE', config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`;
       const mend = isFileDamage(repairCause.reason) ? `${fileRemedy(config.clusterDirectoryName)}. ` : '';
       onError(new AeronError('CLUSTER', `${problem}. ${mend}${advice}`));
@@ -505,17 +505,20 @@ export class Installer {
 }
 
 /** The only voter of a cluster that has had other members must not begin again with nothing. */
-export function checkHasSource(dependencies: ModuleDependencies, { kind, reason }: RepairCause): void {
+export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { roster } = dependencies;
+  const { kind } = cause;
   if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
-    throw noSourceError(dependencies, reason, ` voterIds=${roster.voters.ids}`);
+    throw noSourceError(dependencies, cause, ` voterIds=${roster.voters.ids}`);
   }
 }
 
-export function noSourceError({ config }: ModuleDependencies, reason: string, facts: string): ConfigurationError {
+export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, facts: string): ConfigurationError {
+  const { isForeign, reason } = cause;
+  const code = reason === NO_LOG_REASON ? 'NO_LOG' : 'NO_SOURCE';
   return isFileDamage(reason)
     ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
-    : refusalError(refuse('NO_SOURCE', `${reason};${facts}`), config.clusterDirectoryName);
+    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${facts}`), config.clusterDirectoryName);
 }
 
 /**

@@ -207,7 +207,7 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
         continue;
       }
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
-      throw noSourceError(disk, repairCause.reason, '');
+      throw noSourceError(disk, repairCause, '');
     }
     acceptDisk(disk, facts, verdict);
     if (yield* polling(installer, installer.findHistory())) {
@@ -326,7 +326,7 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
     if (wanted !== undefined && parseSize(wanted) !== recorded) {
       notice(
         `the log keeps ${key}=${recorded}, though aeron.cluster.log.channel has ${key}=${wanted}; ` +
-          'to change it, run cluster-tool reconfigure on each member',
+          'to change it, run on each member: cluster-tool CLUSTER_DIR reconfigure',
       );
     }
   }

@@ -361,7 +361,8 @@ export class Executor implements TopicHost {
     const limit = this.rules.limits.tableMemoryLength;
     const needed = this.#tables.heapLength + this.#state.timers.heapLength + (this.#effects?.timerLength ?? 0);
     if (needed > allowance * limit) {
-      const advice = 'Delete rows, or have an operator raise the limit with cluster-tool set-limit';
+      const advice =
+        'Delete rows, or have an operator raise the limit with cluster-tool CLUSTER_DIR set-limit tableMemoryLength SIZE';
       throw new Rejection(
         refusal('LIMIT_REACHED', `the tables are full: neededLength=${needed} tableMemoryLength=${limit}. ${advice}`),
       );

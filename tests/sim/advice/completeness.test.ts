@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/** No advice enters the sources without a test, and none names an unknown command or option. See ADR 264. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join, sep } from 'node:path';
+import { COMMANDS as ARCHIVE_COMMANDS } from '@aeron/archive/tools/archive-tool';
+import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { COMMANDS as CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
+import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
+import { COMMANDS as TOPIC_COMMANDS } from '@aeron/topics/tool/commands';
+import ts from 'typescript';
+import { readPackages } from '../../../tools/bootstrap/packages.cjs';
+import { OTHER_ADVICE, PROOFS } from './proofs.ts';
+import { CASES } from './troubles.ts';
+
+const ROOT = join(__dirname, '../../..');
+const PACKAGES = readPackages(ROOT).map(({ folder }) => basename(folder));
+const NO_PRODUCT = /\.test\.ts$|\/(testing|fixtures|generated|conformance)\//;
+/** What a tool prints is no error of a server. */
+const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/refusals\.ts$/;
+/** These fields are help texts. */
+const HELP_FIELDS = ['doc', 'description', 'examples'];
+/** The first two tools take a directory before the command. Without it, the line does not work as it is printed. */
+const COMMAND =
+  /\b(?:(cluster-tool|archive-tool) \S+(?: ([a-z-]+))?|(aeron-(?:topics|cluster|key)|driver-tool) ([a-z][a-z-]*))/g;
+const OPTION = /(?<= )--[a-z][a-z-]+/g;
+/** Options of Node and of npx. */
+const FOREIGN_OPTIONS = ['--max-old-space-size', '--import', '--no-install'];
+const TABLES: Readonly<Record<string, object>> = {
+  'archive-tool': ARCHIVE_COMMANDS,
+  'cluster-tool': CLUSTER_COMMANDS,
+  'aeron-topics': { ...TOPIC_COMMANDS, ...BACKUP_COMMANDS, serve: true, 'cluster-tool': true },
+};
+
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+const SOURCES = PACKAGES.flatMap((name) =>
+  readdirSync(join(ROOT, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' })
+    .map((path) => `${name}/src/${path.replaceAll(sep, '/')}`)
+    .filter((path) => path.endsWith('.ts') && !NO_PRODUCT.test(path))
+    .map((path) => ({ path, code: read(`packages/${path}`) })),
+);
+const MENTIONS = SOURCES.filter(({ code }) => /-tool |aeron-\w+ | --[a-z]|remed/i.test(code)).flatMap(
+  ({ path, code }) =>
+    mentionsIn(ts.createSourceFile(path, code, ts.ScriptTarget.Latest, true)).map((each) => ({ ...each, path })),
+);
+
+interface Mention {
+  /** `remedy`, `option`, or the program that has the command. */
+  readonly kind: string;
+  readonly name: string;
+}
+
+function mentionsIn(node: ts.Node): Mention[] {
+  if (ts.isPropertyAssignment(node) && HELP_FIELDS.includes(node.name.getText())) {
+    return [];
+  }
+  const text = textOf(node);
+  const found: Mention[] = [
+    ...Array.from(text.matchAll(COMMAND), (words) => ({
+      kind: words[1] ?? words[3] ?? '',
+      name: words[2] ?? words[4] ?? '',
+    })),
+    ...Array.from(text.matchAll(OPTION), ([name]) => ({ kind: 'option', name })),
+  ];
+  if (ts.isPropertyAccessExpression(node) && node.expression.getText() === 'REMEDIES') {
+    found.push({ kind: 'remedy', name: node.name.text });
+  } else if (ts.isCallExpression(node) && /^\w*remedy\w*$/i.test(node.expression.getText())) {
+    found.push({ kind: 'remedy', name: node.expression.getText() });
+  }
+  node.forEachChild((child) => void found.push(...mentionsIn(child)));
+  return found;
+}
+
+function textOf(node: ts.Node): string {
+  if (ts.isTemplateExpression(node)) {
+    return [node.head.text, ...node.templateSpans.map(({ literal }) => literal.text)].join('VALUE');
+  }
+  return ts.isStringLiteralLike(node) ? node.text : '';
+}
+
+function exists({ kind, name }: Mention): boolean {
+  if (kind === 'option') {
+    const declaration = new RegExp(`'(-\\w, )?${name}( [<[][^']*)?'`);
+    return FOREIGN_OPTIONS.includes(name) || SOURCES.some(({ code }) => declaration.test(code));
+  }
+  // The other programs keep their commands in the file that runs them.
+  const program = SOURCES.find(({ path }) => path.endsWith(`/bin/${kind}.ts`))?.code ?? '';
+  const table = TABLES[kind];
+  return table === undefined ? new RegExp(`'${name}'|^ +${name}: `, 'm').test(program) : Object.hasOwn(table, name);
+}
+
+it('each command and each option that a text names exists', () => {
+  expect(MENTIONS.filter((each) => each.kind !== 'remedy' && !exists(each))).toEqual([]);
+});
+
+it('finds a missing directory, and an unknown command or option', () => {
+  const code = "fail('Run cluster-tool snapshot now, aeron-topics mend --gently, or cluster-tool DIR purge --dry-run')";
+  const mentions = mentionsIn(ts.createSourceFile('', code, ts.ScriptTarget.Latest, true));
+  expect(mentions.filter((each) => !exists(each)).map(({ name }) => name)).toEqual(['now', 'mend', '--gently']);
+});
+
+it('each place where a server names a command or a remedy has a row in proofs.ts', () => {
+  const places = MENTIONS.filter(({ kind, path }) => kind !== 'option' && !NEEDS_NO_PROOF.test(path));
+  const rows = Object.entries(PROOFS).flatMap(([path, proofs]) => proofs.map(([name]) => `${path} ${name}`));
+  expect(rows.sort()).toEqual(places.map(({ path, name }) => `${path} ${name}`).sort());
+});
+
+it('each remedy is followed, also by each case that a row names for it', () => {
+  const isFollowed = (remedy: string, trouble?: unknown): boolean =>
+    CASES.some(({ name, step }) => step === remedy && name === (trouble ?? name));
+  const rows = Object.values(PROOFS).flat();
+  expect(Object.keys(REMEDIES).filter((remedy) => !isFollowed(remedy))).toEqual([]);
+  expect(rows.filter(([named, proof]) => named in REMEDIES && !isFollowed(named, proof))).toEqual([]);
+});
+
+it('the tests and the words that rows point to exist', () => {
+  const proofs = [
+    ...Object.values(PROOFS).flatMap((rows) => rows.map(([, proof]) => proof)),
+    ...Object.values(OTHER_ADVICE),
+  ];
+  const tests = proofs.filter((proof) => typeof proof === 'object' && 'path' in proof);
+  expect(tests.filter(({ path, title }) => !read(path).includes(title))).toEqual([]);
+  expect(Object.keys(OTHER_ADVICE).filter((words) => !SOURCES.some(({ code }) => code.includes(words)))).toEqual([]);
+});

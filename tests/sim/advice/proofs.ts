@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Each place in a server's code that names a command or a remedy, and the test that follows it. See ADR 264. */
+import type { TroubleName } from './troubles.ts';
+
+interface OtherTest {
+  readonly path: string;
+  /** A part of its title. */
+  readonly title: string;
+}
+
+/** A row of `TROUBLES`, another test, or the reason why the text is no refusal of a server. */
+export type Proof = TroubleName | OtherTest | { readonly exemption: string };
+
+const by = (path: string, title: string): OtherTest => ({ path, title });
+
+const FILE_DAMAGE = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
+const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
+const PIECE_NEEDED = by(FILE_DAMAGE, 'the advised repair brings them back');
+const ALL_NEED_PIECE = by(FILE_DAMAGE, 'go on after a repair of one of them');
+const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
+const HANG = by('tests/cluster/typed-hang.test.ts', 'a member names the entry, and skips it');
+const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
+const SETTING = { exemption: 'It is about an invalid setting.' };
+const HINT = { exemption: 'The command only shows more.' };
+
+/** By file: what each place names, in the order of the source. `REFUSALS` gets its rows by its type. */
+export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, proof: Proof])[]>> = {
+  'archive/src/server/base/archive-mark-file.ts': [
+    ['migrate', by('packages/archive/src/tools/migrate.test.ts', 'an archive refuses')],
+  ],
+  'cluster/src/files/member-files.ts': [['RESTORE', 'RECORD_LOST']],
+  'cluster/src/files/service-file-list.ts': [['repair', 'FILE_DAMAGED']],
+  'cluster/src/module/base/log-publisher.ts': [['seed-recording-log-from-snapshot', 'LOG_FULL']],
+  'cluster/src/module/operating/member-changes.ts': [['add-member', 'NOT_ADDED']],
+  'cluster/src/module/peers/configuration-exchange.ts': [
+    ['NAME_PEERS', 'ALL_MOVED'],
+    ['JOIN', 'REMOVED'],
+    ['OWN_ADDRESS', 'MOVED'],
+  ],
+  'cluster/src/module/peers/join-cluster.ts': [['UPDATE_JOIN', 'OLD_JOIN']],
+  'cluster/src/module/peers/peer-gate.ts': [
+    ['OWN_DIRECTORIES', 'OTHER_HISTORY'],
+    ['JOIN', 'GUESSED_ID'],
+    ['shutdown', 'PEER_VERSION'],
+  ],
+  'cluster/src/module/recovery/install-snapshot.ts': [
+    ['FORCE', 'MAJORITY_LOST'],
+    ['RESTORE', 'MAJORITY_LOST'],
+    ['RESTORE', 'RESTORED_ALONE'],
+    ['NAME_MEMBERS', 'RESTORED_ALONE'],
+    ['OWN_ARCHIVE', 'OTHER_LOG'],
+    ['remedyText', 'ALL_DAMAGED'],
+    ['RESTORE', 'ALL_DAMAGED'],
+    ['fileRemedy', ALL_NEED_PIECE],
+    ['fileRemedy', PIECE_NEEDED],
+    ['RESTORE', 'NO_SOURCE'],
+  ],
+  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_PIECE]],
+  'cluster/src/module/recovery/start-member.ts': [
+    ['reconfigure', by('tests/cluster/backup-seed.test.ts', 'reconfigure changes term length')],
+  ],
+  'cluster/src/service/file-mender.ts': [
+    ['fileRemedy', PIECE_NEEDED],
+    ['RESTORE', 'NO_SOURCE'],
+    ['fileRemedy', 'FILE_DAMAGED'],
+  ],
+  'cluster/src/service/log-entries.ts': [['shutdown', 'LOG_VERSION']],
+  'cluster/src/topics/service/admin-commands.ts': [['grants', HINT]],
+  'cluster/src/topics/service/guard.ts': [['grant', ONE_CALL]],
+  'cluster/src/topics/store/topic.ts': [['reset', ONE_CALL]],
+  'cluster/src/typed/service/executor.ts': [['set-limit', TABLES_FULL]],
+  'driver/src/observe/read-errors.ts': [['list', HINT]],
+  'driver/src/security/key-files.ts': [['new', SETTING]],
+  'driver/src/security/key-text.ts': [['show', SETTING]],
+  'services/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
+  'services/src/topics/topic.ts': [['configure', ONE_CALL]],
+  'services/src/wire/damage.ts': [
+    ['repair', 'MESSAGES_DAMAGED'],
+    ['accept-loss', 'MESSAGES_DAMAGED'],
+  ],
+  'services/src/wire/pools.ts': [
+    ['set-limit', TABLES_FULL],
+    ['set-limit', 'IDS_FULL'],
+    ['set-limit', 'TOPICS_FULL'],
+    ['set-limit', { exemption: 'No call is refused: the failed message comes again.' }],
+    ['lag', HINT],
+  ],
+};
+
+/** Advice without a command that other tests follow, by its words in the source. */
+export const OTHER_ADVICE: Readonly<Record<string, OtherTest>> = {
+  'start all of them with aeron.cluster.service.skip.positions': HANG,
+  'Remove it from aeron.cluster.service.skip.positions': HANG,
+  'To accept the new results, delete': by(UPGRADES, 'as soon as it would rewrite history'),
+  'Deploy the newer code': by(UPGRADES, 'begins when all members run it'),
+  'Deploy code that still has this version': by(UPGRADES, 'has dropped the rules of entries in its log'),
+  'Restore them, and make the change in a new version': by(UPGRADES, 'but no new command'),
+  'To run without one, delete this file first': by('tests/sim/cluster-nodes/policy.test.ts', 'lose its authenticator'),
+  'Delete data, or add space': by('tests/sim/topics/log.slow.test.ts', 'at a full disk refuses to publish'),
+  'send SIGTERM to that process': by('tests/system/aeronmd.test.ts', 'refuses a directory that is in use'),
+};

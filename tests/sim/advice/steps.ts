@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The ways on that errors offer. Each does what its words say, with the command or the path of the printed text. */
+import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
+import type { Machine } from '../cluster-nodes/operator/machine.ts';
+import { range } from '../topics/stage.ts';
+import { COUNTS, type Site } from './site.ts';
+
+export const APP_VERSION = 'aeron.cluster.app.version';
+/** Where a mistake has put what belongs into `/data`. */
+export const ELSEWHERE = '/data/elsewhere';
+
+/** The words by which each step is found in a text. */
+const WORDS = {
+  ...REMEDIES,
+  ADD_MEMBER: 'On a member, first run',
+  UNSET_STANDBY: 'unset aeron.cluster.standby',
+  ADD_STANDBY: 'Remove it, and add it as a standby',
+  TRUST_FILES: 'To trust the other files',
+  MOVE_AWAY: 'move the directories away',
+  PUT_BACK: 'stop this member now, and put it back',
+  REPAIR_FILE: 'To mend it from a backup',
+  REPAIR_TOPIC: 'Get them from a backup',
+  ACCEPT_LOSS: 'give them up with',
+  SET_LIMIT: 'raise it with',
+  LOWER_LIMIT: 'lower the limits with',
+  UPGRADE: 'go back to the version of the log',
+  UPGRADE_ALL: 'such an upgrade needs',
+  NEW_LOG: 'To begin a new log',
+} satisfies Record<Remedy, string> & Record<string, string>;
+
+export type Step = keyof typeof WORDS;
+
+interface Advice {
+  readonly site: Site;
+  /** The member that has printed the text. */
+  readonly machine: Machine;
+  readonly text: string;
+  /** The first command line from the words of the step on. */
+  readonly command: string;
+}
+
+const COMMAND_LINE = /(cluster-tool|aeron-topics) .*?(?=[.,;:] |"|$)/m;
+
+export const stepsIn = (text: string): Step[] =>
+  (Object.keys(WORDS) as Step[]).filter((step) => text.includes(WORDS[step]));
+
+export function follow(step: Step, site: Site, machine: Machine, text: string): Promise<unknown> {
+  const [command = ''] = COMMAND_LINE.exec(text.slice(text.indexOf(WORDS[step]))) ?? [];
+  return STEPS[step]({ site, machine, text, command });
+}
+
+const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
+  async JOIN({ site, machine, command }) {
+    machine.node.wipeDisk();
+    await site.cluster.awaitLeader();
+    if (!(await site.shell(site.leader, 'cluster-tool CLUSTER_DIR members')).includes(machine.address)) {
+      await site.shell(site.leader, command.replace('ADDRESS', machine.address));
+    }
+    machine.join = [site.leader.address];
+    machine.start();
+    const votes = (): boolean => machine.configuration?.members.every(({ role }) => role === 'voter') === true;
+    await site.cluster.until(() => (machine.node.isReady && votes()) || !machine.node.isRunning);
+  },
+  ADD_MEMBER: ({ site, machine, command }) => site.restart([machine], () => site.shell(site.leader, command)),
+  UNSET_STANDBY: ({ site, machine }) =>
+    site.restart([machine], ({ node }) => delete node.properties['aeron.cluster.standby']),
+  ADD_STANDBY: ({ site, machine }) =>
+    site.restart([machine], async ({ address }) => {
+      await site.shell(site.leader, `cluster-tool CLUSTER_DIR remove-member ${address}`);
+      await site.shell(site.leader, `cluster-tool CLUSTER_DIR add-member ${address} standby`);
+    }),
+  RESTORE: restore,
+  NAME_MEMBERS(advice) {
+    advice.site.members.map((each) => Object.assign(each, { peers: advice.site.addresses }));
+    return restore(advice);
+  },
+  async FORCE({ site, command }) {
+    const positionOf = ({ record }: Machine): number => record?.commitPosition ?? 0;
+    await site.stop();
+    const [survivor] = site.members.toSorted((a, b) => positionOf(b) - positionOf(a)) as [Machine];
+    await goOnFrom(site, survivor, await site.shell(survivor, command));
+  },
+  async SALVAGE({ site, machine, command }) {
+    await site.stop();
+    const [, cost = 'no cost'] = /(given up: .*)/.exec(await site.shell(machine, `${command} --dry-run`)) ?? [];
+    const printed = await site.shell(machine, command);
+    expect(printed).toContain(cost);
+    if (!cost.includes('nothing')) {
+      site.keepUpTo(Number(/kept: .*logPosition=(\d+)/.exec(printed)?.[1]));
+    }
+    await goOnFrom(site, machine, printed);
+  },
+  FOUND({ site }) {
+    site.promised = [];
+    site.members.map((each) => Object.assign(each, { peers: site.addresses }));
+    return site.restart(site.members, ({ node }) => node.wipeDisk());
+  },
+  OWN_DIRECTORIES: ({ site, machine }) => site.restart([machine], ({ node }) => node.wipeDisk()),
+  MOVE_AWAY: (advice) => STEPS.OWN_DIRECTORIES(advice),
+  OWN_ARCHIVE: (advice) => putBack(advice, '/data/archive'),
+  PUT_BACK: (advice) => putBack(advice, factOf('path', advice.text)),
+  OWN_ADDRESS: ({ site, machine, text }) => site.restart([machine], () => machine.moveTo(factOf('address', text))),
+  UNSET_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: [] })),
+  UPDATE_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: site.addresses })),
+  NAME_FOUNDERS: ({ site, machine }) =>
+    site.restart([machine], () => Object.assign(machine, { peers: site.addresses })),
+  NAME_PEERS: ({ site }) => site.restart(site.members, (each) => Object.assign(each, { peers: site.addresses })),
+  TRUST_FILES({ site, machine, text }) {
+    const paths = /and then delete (.*?)\. /.exec(text)?.[1]?.split(' and ') ?? [];
+    return site.restart([machine], ({ node }) => paths.map((path) => node.disk.delete(path)));
+  },
+  REPAIR_FILE: repair,
+  REPAIR_TOPIC: repair,
+  async ACCEPT_LOSS({ site, machine, command }) {
+    for (const [, first, last] of (await site.shell(machine, command)).matchAll(/offsets=(\d+)\.\.(\d+)/g)) {
+      site.promised = site.promised.filter((offset) => offset < Number(first) || offset > Number(last));
+    }
+  },
+  SET_LIMIT: ({ site, machine, command }) => site.shell(machine, command.replace('SIZE', '64m')),
+  LOWER_LIMIT: ({ site, machine, command }) =>
+    site.shell(machine, command.replace('NAME SIZE', 'tableMemoryLength 64m')),
+  UPGRADE: upgrade,
+  UPGRADE_ALL: upgrade,
+  NEW_LOG({ site, command }) {
+    site.promised = range(COUNTS.snapshot);
+    return site.restart(site.members, (each) => site.shell(each, command));
+  },
+};
+
+function factOf(name: string, text: string): string {
+  return new RegExp(`\\b${name}=(\\S+?)\\.? `).exec(text)?.[1] ?? '';
+}
+
+function restore({ site, command }: Advice): Promise<void> {
+  site.promised = range(COUNTS.backup);
+  return site.restart(site.members, (each) => {
+    each.node.wipeDisk();
+    return site.shell(each, command.replace('ADDRESSES', site.addresses.join(' ')));
+  });
+}
+
+/** @param printed by the command that has made the survivor the only member. It must say how the others come back. */
+async function goOnFrom(site: Site, survivor: Machine, printed: string): Promise<void> {
+  survivor.start();
+  for (const each of site.others(survivor)) {
+    expect(stepsIn(printed)).toEqual(['JOIN']);
+    await follow('JOIN', site, each, printed);
+  }
+}
+
+function putBack({ site, machine }: Advice, path: string): Promise<void> {
+  return site.restart([machine], () => {
+    const { files } = site.cluster.world.platform(machine.name);
+    files.deleteTree(path);
+    files.rename(ELSEWHERE, path);
+  });
+}
+
+async function repair({ site, machine, command }: Advice): Promise<void> {
+  const [, seconds] = /within about (\d+) s/.exec(await site.shell(machine, command)) ?? [];
+  await site.cluster.advance(site.members.length > 1 ? 1000 * Number(seconds) : 0);
+}
+
+async function upgrade({ site, command }: Advice): Promise<void> {
+  const upgraded = site.members.filter(({ node }) => APP_VERSION in node.properties);
+  const version = upgraded[0]?.node.properties[APP_VERSION];
+  await site.restart(upgraded, ({ node }) => delete node.properties[APP_VERSION]);
+  await site.cluster.settle();
+  await site.shell(site.leader, command);
+  await site.cluster.until(() => site.members.every(({ node }) => !node.isRunning));
+  await site.restart(site.members, ({ node }) => Object.assign(node.properties, { [APP_VERSION]: version }));
+}

@@ -1,0 +1,421 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The errors with which a member refuses to start or to serve, their causes, and what they offer. See ADR 264. */
+import { ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
+import { NO_HISTORY } from '@aeron/cluster/consensus/plan-rejoin';
+import { REFUSALS } from '@aeron/cluster/consensus/refusals';
+import { MemberFiles } from '@aeron/cluster/files/member-files';
+import { Machine } from '../cluster-nodes/operator/machine.ts';
+import { range } from '../topics/stage.ts';
+import { COUNTS, onSite, PLACES, type Site } from './site.ts';
+import { APP_VERSION, ELSEWHERE, follow, type Step, stepsIn } from './steps.ts';
+
+const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR';
+const SERVICE_FILES = '/data/cluster/service-files/0';
+const LOG = '/data/archive/0-262144.rec';
+const LOG_STREAM_ID = 100;
+const DAMAGED_OFFSET = COUNTS.all - 2;
+const GARBAGE = Buffer.from('garbage');
+const NEEDS_BACKUP: readonly Step[] = ['RESTORE', 'NAME_MEMBERS', 'REPAIR_FILE', 'REPAIR_TOPIC'];
+
+interface Cause {
+  /** The numbers of members with which it is tried. */
+  readonly sizes: readonly number[];
+  readonly needsBackup?: true;
+  /** How many messages `salvage` must keep; by default those before the damaged one. */
+  readonly salvagedCount?: number;
+  /** @param machine a follower, or the only member. @returns the error, if a client gets it. */
+  provoke(site: Site, machine: Machine, step: Step): Promise<unknown>;
+}
+
+interface Trouble extends Cause {
+  /** A part of the text. */
+  readonly says: string;
+  /** All that the text offers. */
+  readonly steps: readonly Step[];
+}
+
+const REFUSAL_CAUSES: Record<keyof typeof REFUSALS, Cause> = {
+  REMOVED: { sizes: [3], provoke: (site, machine) => remove(site, machine).then(() => machine.start()) },
+  IS_BACKUP: {
+    sizes: [1, 3],
+    provoke: (site, machine) => editRecords(site, [machine], { backedUpConfiguration: machine.configuration }),
+  },
+  RESTORE_INCOMPLETE: {
+    sizes: [1, 3],
+    needsBackup: true,
+    provoke: (site, machine) =>
+      site.restart([machine], async ({ node }) => {
+        const { syncMs } = node.host.disk.faults;
+        node.wipeDisk();
+        node.disk.slowSyncs(Number.POSITIVE_INFINITY);
+        await site.tryShell(machine, RESTORE, 100);
+        node.host.disk.faults.syncMs = syncMs;
+      }),
+  },
+  NOT_IN_BACKUP: {
+    sizes: [3],
+    needsBackup: true,
+    provoke(site, machine) {
+      machine.moveTo(machine.nextAddress());
+      return restoreOne(site, machine);
+    },
+  },
+  OTHER_OWNER: { sizes: [3], provoke: takeLeadersDisk },
+  NOT_IN_DIRECTORY: {
+    sizes: [3],
+    provoke(site, machine) {
+      const old = machine.configuration as NonNullable<Machine['configuration']>;
+      const members = old.members.filter(({ id }) => id !== machine.node.id);
+      return editRecords(site, [machine], { memberId: undefined, configuration: { ...old, changeTermId: 0, members } });
+    },
+  },
+  FEWER_MEMBERS: {
+    sizes: [3],
+    provoke(site, machine) {
+      machine.peers = site.addresses.slice(0, 2);
+      return editRecords(site, site.members, { historyId: NO_HISTORY }); // as in a cluster with Java members
+    },
+  },
+  OWN_CLUSTER: {
+    sizes: [1],
+    async provoke(site, machine, step) {
+      const founder = step === 'JOIN' ? addMachine(site) : machine;
+      founder.start();
+      await site.cluster.until(() => founder.node.isReady);
+      founder.join = [founder === machine ? machine.nextAddress() : machine.address];
+      await site.restart([founder]);
+    },
+  },
+  CLAIMED: {
+    sizes: [3],
+    provoke(site, machine) {
+      machine.peers = [machine.address];
+      return empty(site, [machine]);
+    },
+  },
+  CLUSTER_RUNS: { sizes: [3], needsBackup: true, provoke: restoreOne },
+  NOT_LISTED: { sizes: [3], provoke: (site, machine) => remove(site, machine).then(() => empty(site, [machine])) },
+  MOVED: {
+    sizes: [3],
+    provoke: (site, machine) =>
+      site.restart([machine], () => onLeader(site, `move-member ${machine.address} ${machine.nextAddress()}`)),
+  },
+  NO_SOURCE: { sizes: [1], provoke: damageLogs },
+  NO_LOG: {
+    sizes: [1],
+    async provoke(site, machine, step) {
+      if (step !== 'SALVAGE') {
+        return await moveAway(site, machine, PLACES.ARCHIVE_DIR);
+      }
+      machine.node.kill();
+      machine.node.disk.spoil(LOG, placeOfDamage(machine));
+      machine.start();
+    },
+  },
+  OTHER_LOG: {
+    sizes: [1],
+    async provoke(site, machine) {
+      const { files } = site.cluster.world.platform(machine.name);
+      await site.stop();
+      files.rename(PLACES.CLUSTER_DIR, '/data/kept');
+      await moveAway(site, machine, PLACES.ARCHIVE_DIR);
+      await site.cluster.settle();
+      await site.restart([machine], () => {
+        files.deleteTree(PLACES.CLUSTER_DIR);
+        files.rename('/data/kept', PLACES.CLUSTER_DIR);
+      });
+    },
+  },
+};
+
+const OTHER_TROUBLES = {
+  ALL_DAMAGED: {
+    says: 'no member is known to have an intact copy',
+    steps: ['SALVAGE', 'RESTORE'],
+    sizes: [3],
+    provoke: damageLogs,
+  },
+  MAJORITY_LOST: {
+    says: 'a majority of the voters has empty directories',
+    steps: ['FORCE', 'RESTORE'],
+    sizes: [3],
+    provoke: (site, machine) => empty(site, site.others(machine)),
+  },
+  MAJORITY_ROLLED_BACK: {
+    says: 'may hold the last copy',
+    steps: ['MOVE_AWAY'],
+    sizes: [3],
+    async provoke(site, machine) {
+      const others = site.others(machine);
+      const images = new Map(others.map((each) => [each, structuredClone(each.image())]));
+      await site.publish('lost');
+      await site.cluster.settle();
+      await site.stop();
+      await site.restart(others, (each) => each.rollBack(images.get(each) ?? []));
+      await site.cluster.awaitLeader();
+      machine.start();
+    },
+  },
+  RESTORED_ALONE: {
+    says: 'this member was restored, and waits',
+    steps: ['RESTORE', 'NAME_MEMBERS'],
+    sizes: [3],
+    provoke: (site, machine) => site.stop().then(() => restoreOne(site, machine)),
+  },
+  ALL_MOVED: {
+    says: 'If all members have new addresses',
+    steps: ['NAME_PEERS'],
+    sizes: [3],
+    provoke: (site) =>
+      site.restart(site.members, (each) => {
+        each.moveTo(each.nextAddress());
+        each.peers = [each.address];
+      }),
+  },
+  OLD_JOIN: {
+    says: 'ignores a member that join does not name',
+    steps: ['UPDATE_JOIN'],
+    sizes: [3],
+    provoke(site, machine) {
+      machine.join = [site.leader.nextAddress()];
+      return empty(site, [machine]);
+    },
+  },
+  GUESSED_ID: {
+    says: 'it has only guessed its id',
+    steps: ['JOIN'],
+    sizes: [3],
+    async provoke(site, machine) {
+      await site.restart(site.members, ({ node }) =>
+        Object.assign(node.properties, { 'aeron.cluster.members.check': 'ids' }),
+      );
+      await site.stop([machine]);
+      await site.cluster.awaitLeader();
+      machine.peers = site.addresses
+        .with(site.leader.node.id, machine.address)
+        .with(machine.node.id, site.leader.address);
+      await empty(site, [machine]);
+    },
+  },
+  NOT_ADDED: {
+    says: 'On a member, first run',
+    steps: ['ADD_MEMBER'],
+    sizes: [1],
+    provoke: async (site, { address }) => Object.assign(addMachine(site), { join: [address] }).start(),
+  },
+  NO_STANDBY: {
+    says: 'it is set up as a standby',
+    steps: ['UNSET_STANDBY', 'ADD_STANDBY'],
+    sizes: [1],
+    async provoke(site, { address }) {
+      const added = Object.assign(addMachine(site, true), { join: [address] });
+      await onLeader(site, `add-member ${added.address}`);
+      added.start();
+    },
+  },
+  RECORD_LOST: {
+    says: 'no copy of its record is intact',
+    steps: ['TRUST_FILES', 'RESTORE'],
+    sizes: [1],
+    provoke: (site) => site.restart(site.members, (each) => damage(each, /member-state/)),
+  },
+  ALL_RECORDS_LOST: {
+    says: 'no member is known to have an intact copy',
+    salvagedCount: COUNTS.all,
+    steps: ['SALVAGE', 'RESTORE'],
+    sizes: [3],
+    provoke: (site) => site.restart(site.members, (each) => damage(each, /member-state/)),
+  },
+  OTHER_HISTORY: {
+    says: 'it belongs to another cluster',
+    steps: ['OWN_DIRECTORIES'],
+    sizes: [3],
+    async provoke(site, machine) {
+      await editRecords(site, [machine], { historyId: 7 });
+      await site.cluster.until(() => `${machine.node.errors}`.includes('another cluster'));
+    },
+  },
+  FILES_MISSING: {
+    says: 'ALL files of a service',
+    steps: ['PUT_BACK'],
+    sizes: [1],
+    provoke: (site, machine) => moveAway(site, machine, SERVICE_FILES).then(() => site.cluster.settle()),
+  },
+  FILE_DAMAGED: {
+    says: 'stays damaged',
+    steps: ['REPAIR_FILE'],
+    sizes: [1, 3],
+    provoke: (site) => readDamaged(site).then(() => undefined),
+  },
+  MESSAGES_DAMAGED: {
+    says: 'messages are damaged',
+    steps: ['REPAIR_TOPIC', 'ACCEPT_LOSS'],
+    sizes: [1, 3],
+    provoke: readDamaged,
+  },
+  TOPICS_FULL: {
+    says: 'name=topicDiskLength',
+    steps: ['SET_LIMIT'],
+    sizes: [1, 3],
+    async provoke(site) {
+      await onLeader(site, 'set-limit topicDiskLength 128k');
+      return await site.publish('refused').catch((error) => error);
+    },
+  },
+  IDS_FULL: {
+    says: 'name=keyMemoryLength',
+    steps: ['SET_LIMIT'],
+    sizes: [1],
+    async provoke(site) {
+      await onLeader(site, 'set-limit keyMemoryLength 64k');
+      await using client = await site.connect();
+      const topic = await client.topic('other');
+      const results = await Promise.allSettled(range(2000).map((id) => topic.publish('', { id: `${id}` })));
+      return results.find((result) => result.status === 'rejected')?.reason;
+    },
+  },
+  SMALL_HEAP: {
+    says: 'can run out of heap',
+    steps: ['LOWER_LIMIT'],
+    sizes: [1],
+    provoke: (site) => onLeader(site, 'set-limit tableMemoryLength 8g'),
+  },
+  LOG_VERSION: {
+    says: 'refuses entries of another minor version',
+    steps: ['UPGRADE'],
+    sizes: [1],
+    provoke: upgradeOne,
+  },
+  PEER_VERSION: {
+    says: 'another minor version of the services',
+    steps: ['UPGRADE_ALL'],
+    sizes: [3],
+    provoke: upgradeOne,
+  },
+  LOG_FULL: { says: 'the log has reached its last position', steps: ['NEW_LOG'], sizes: [1, 3], provoke: fillLog },
+} satisfies Record<string, Trouble>;
+
+export type TroubleName = keyof typeof REFUSALS | keyof typeof OTHER_TROUBLES;
+
+const TROUBLES: Readonly<Record<string, Trouble>> = {
+  ...Object.fromEntries(
+    Object.entries(REFUSALS).map(([code, { remedies }]) => [
+      code,
+      { ...REFUSAL_CAUSES[code as keyof typeof REFUSALS], says: `refusal=${code}`, steps: remedies },
+    ]),
+  ),
+  ...OTHER_TROUBLES,
+};
+
+/** Each error with each step that it offers. The only member of a cluster has no other to join. */
+export const CASES = Object.entries(TROUBLES).flatMap(([name, { sizes, steps }]) =>
+  sizes.flatMap((size) =>
+    steps.filter((step) => step !== 'JOIN' || size === sizes.at(-1)).map((step) => ({ name, size, step })),
+  ),
+);
+
+export function tryAdvice({ name, size, step }: (typeof CASES)[number]): Promise<unknown> {
+  const { needsBackup, provoke, salvagedCount = DAMAGED_OFFSET, says, steps } = TROUBLES[name] as Trouble;
+  return onSite(size, needsBackup ?? NEEDS_BACKUP.includes(step), async (site) => {
+    const [victim = site.leader] = site.others(site.leader);
+    const rejection = await provoke(site, victim, step);
+    const textOf = ({ node }: Machine): string | undefined =>
+      (rejection instanceof Error ? [rejection] : [node.failure, ...node.errors])
+        .map((error) => error?.message)
+        .find((text) => text?.includes(says));
+    await site.cluster.until(() => site.members.some(textOf));
+    const machine = [victim, ...site.members].find(textOf) as Machine;
+    const text = textOf(machine) as string;
+    expect([text, stepsIn(text).sort()]).toEqual([text, steps.toSorted()]);
+    await follow(step, site, machine, text);
+    await site.expectService();
+    if (step === 'SALVAGE') {
+      expect(site.promised).toHaveLength(salvagedCount);
+    }
+  });
+}
+
+function onLeader(site: Site, words: string): Promise<string> {
+  return site.shell(site.leader, `cluster-tool CLUSTER_DIR ${words}`);
+}
+
+async function remove(site: Site, { address, node }: Machine): Promise<void> {
+  await onLeader(site, `remove-member ${address}`);
+  await site.cluster.until(() => !node.isRunning);
+}
+
+function addMachine({ cluster, members }: Site, standby = false): Machine {
+  const machine = new Machine(cluster, cluster.addNode({ standby }));
+  members.push(machine);
+  return machine;
+}
+
+function empty(site: Site, machines: readonly Machine[]): Promise<void> {
+  return site.restart(machines, ({ node }) => node.wipeDisk());
+}
+
+function takeLeadersDisk(site: Site, machine: Machine): Promise<void> {
+  return site.restart([machine], () => machine.rollBack(structuredClone(site.leader.image())));
+}
+
+function restoreOne(site: Site, machine: Machine): Promise<void> {
+  machine.node.wipeDisk();
+  return site.restart([machine], () => site.shell(machine, RESTORE));
+}
+
+/** For states that only another cluster, a Java member or a `ClusterBackup` leaves behind. */
+function editRecords(site: Site, machines: readonly Machine[], changes: Parameters<MemberFiles['change']>[0]) {
+  return site.restart(machines, ({ name }) => {
+    const files = new MemberFiles(site.cluster.world.platform(name), PLACES.CLUSTER_DIR, {
+      canRepair: false,
+      onError() {},
+    });
+    files.change(changes);
+    files.close();
+  });
+}
+
+function damage({ node: { disk } }: Machine, pattern: RegExp): void {
+  for (const path of disk.files().filter((each) => pattern.test(each))) {
+    disk.overwrite(path, 0, Buffer.alloc(1024, GARBAGE));
+  }
+}
+
+/** It is in the middle of a message. */
+function placeOfDamage({ node: { disk } }: Machine): number {
+  return Buffer.from(disk.copy(LOG).data).indexOf(`<message ${DAMAGED_OFFSET}>`) + 2000;
+}
+
+function damageLogs(site: Site): Promise<void> {
+  return site.restart(site.members, (each) => each.node.disk.overwrite(LOG, placeOfDamage(each), GARBAGE));
+}
+
+function moveAway(site: Site, machine: Machine, path: string): Promise<void> {
+  return site.restart([machine], ({ name }) => site.cluster.world.platform(name).files.rename(path, ELSEWHERE));
+}
+
+function readDamaged(site: Site): Promise<unknown> {
+  site.members.map(({ node }) => node.disk.flip(`${SERVICE_FILES}/topic-2-0.seg.dat`, 10_000));
+  return site.read().catch((error) => error);
+}
+
+function upgradeOne(site: Site, machine: Machine): Promise<void> {
+  return site.restart([machine], ({ node }) => Object.assign(node.properties, { [APP_VERSION]: String(1 << 8) }));
+}
+
+/** A real log ends after 2^31 terms. */
+async function fillLog(site: Site): Promise<void> {
+  const { node } = site.leader;
+  const { offer } = ExclusivePublication.prototype;
+  const spy = jest.spyOn(ExclusivePublication.prototype, 'offer').mockImplementation(function (
+    this: ExclusivePublication,
+    ...args
+  ) {
+    return this.streamId === LOG_STREAM_ID ? MAX_POSITION_EXCEEDED : offer.apply(this, args);
+  });
+  site.cluster.requestSnapshot();
+  await site.cluster
+    .until(() => `${node.errors} ${node.failure}`.includes('last position'))
+    .finally(() => spy.mockRestore());
+  site.members.map((each) => each.node.kill());
+}
