@@ -15,6 +15,8 @@ import { LIVENESS_LIMIT_MS, type Site, volumeOf } from './site.ts';
 const CLUSTER_DIRECTORY = '/data/cluster';
 /** Another volume than that of the member, so the backup takes none of its room. */
 const MOUNTED_BACKUP = '/dev/shm/backup';
+/** After a power cut, a tool takes a member for running until its mark file is this old. */
+const MARK_LIFE_MS = 11_000;
 const TOOL_LIMIT_MS = 180_000;
 const TOOL_PROPERTIES = { ...PROPERTIES, 'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH) };
 
@@ -159,6 +161,7 @@ export class Operator {
     const point = this.points.at(-1);
     site.count('salvage');
     site.stop();
+    await site.cluster.advance(MARK_LIFE_MS);
     site.cluster.permitLoss();
     const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
     if (isDone) {
