@@ -5,6 +5,8 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_END_FLAG,
   DATA_HEADER_FLAGS_OFFSET,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type Files } from '@aeron/core/internal';
 import { spanAt } from '../checksum/frame-checksums.ts';
@@ -86,7 +88,7 @@ function* framesOf(
       const isRead = advance(frame) && frame.isWritten !== false;
       const { buffer, offset, frameLength, endPosition: position } = frame;
       const isIntact = isRead && verifier.isIntact(buffer, offset, frameLength, frame.position);
-      if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame)) {
+      if (isRead && !isIntact && onCorrected !== undefined && correctOneBit(verifier, frame, recording)) {
         onCorrected(frame.position);
       } else if (!isIntact) {
         if (!isRead && to === Number.POSITIVE_INFINITY) {
@@ -120,6 +122,7 @@ function advance(frame: FrameCursor): boolean {
 function correctOneBit(
   verifier: FrameVerifier,
   { buffer, offset, frameLength, isPadding, position }: StoredFrame,
+  { termBufferLength }: RecordingDescriptor,
 ): boolean {
   const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
   const { minEpoch, maxEpoch } = spanAt(verifier.spans, position);
@@ -127,11 +130,13 @@ function correctOneBit(
   if (minEpoch !== maxEpoch || length > MAX_CORRECTED_LENGTH) {
     return false;
   }
+  // A wrong bit of the checksum looks like one of the fields before it. So it goes first, and the place must fit.
   for (let bit = 0; bit < 8 * length; bit++) {
-    const at = offset + (bit >> 3);
+    const at = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
     const found = buffer.getUint8(at);
     buffer.putUint8(at, found ^ (1 << (bit & 7)));
-    if (verifier.isIntact(buffer, offset, frameLength, position)) {
+    const isInPlace = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) === position % termBufferLength;
+    if (isInPlace && verifier.isIntact(buffer, offset, frameLength, position)) {
       return true;
     }
     buffer.putUint8(at, found);
