@@ -41,6 +41,7 @@ const CI_STEPS = [
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
   background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 9'),
+  background('simulated-storage', 'npm run sim -- --scenario storage --first 17 --seeds 3'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),

@@ -25,7 +25,7 @@ const CHECK_INTERVAL_NS = 100e6;
 const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this many reserves. */
 const WARNING_FACTOR = 2;
-/** While the others have room, a leader goes on down to this share of its reserve. It hands over meanwhile. */
+/** While the others have room, a leader goes on down to this share of its reserve, until its leadership transfer. */
 const LEADER_SHARE = 3 / 4;
 /** A member that has no room to follow says so more often than this. */
 const REPORT_LIFE_NS = 5e9;
@@ -35,7 +35,7 @@ const SNAPSHOT_SHARE = 1 / 64;
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';
 
-interface ReserveParts {
+interface ReserveDependencies {
   readonly view: ConsensusView;
   readonly admission: { isDiskFull: boolean; readonly screensCalls: () => boolean };
   /** @returns false if the member does not lead, or is busy. */
@@ -55,7 +55,7 @@ export class StorageReserve {
   /** While true, a leader must call `decide` before it appends anything. */
   isUndecided = true;
   readonly #dependencies: LogDependencies;
-  readonly #parts: ReserveParts;
+  readonly #parts: ReserveDependencies;
   readonly #label: string;
   /** When each member has last said in a survey that it lacks room. */
   readonly #reportedNsById = new Map<number, number>();
@@ -65,7 +65,7 @@ export class StorageReserve {
   #wantsSnapshot = false;
   #lastSnapshot = { logPosition: 0, timeNs: Number.NEGATIVE_INFINITY, waitNs: FIRST_SNAPSHOT_WAIT_NS };
 
-  constructor(dependencies: LogDependencies, parts: ReserveParts) {
+  constructor(dependencies: LogDependencies, parts: ReserveDependencies) {
     this.#dependencies = dependencies;
     this.#parts = parts;
     this.#label = dependencies.counters.clusterDiskLevel.label;
@@ -94,7 +94,7 @@ export class StorageReserve {
     this.#reportedNsById.set(memberId, isStorageLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
 
-  /** For the services, each term begins with disks that have room. So no leader needs to know what another has logged. */
+  /** For the services, each term begins with disks that have room. So a leader need not know the last level. */
   onElection(): void {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
