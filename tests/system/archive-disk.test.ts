@@ -121,7 +121,8 @@ whereMountable(`the disk of an archive${problem === undefined ? '' : ` (skipped:
     }));
 
   it('holds segments and terms of 1 GiB, at positions beyond 2^40', () =>
-    onDisk(64 * MIB, async (disk) => {
+    // The files are sparse, but the archive would warn of a disk that can't hold its next segment.
+    onDisk(2048 * MIB, async (disk) => {
       const TERM_LENGTH = 2 ** 30;
       const { driver, launch, errors } = await open(disk, { segmentFileLength: '1g', lowStorageSpaceThreshold: '0' });
       const archive = await launch();

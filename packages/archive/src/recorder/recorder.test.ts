@@ -124,6 +124,17 @@ describe('a segment that is purged before it was synced', () => {
 });
 
 describe('a disk that fills up', () => {
+  it('does not count as free again because a new segment begins', () => {
+    const stage = startStage({ lowStorageSpaceThreshold: 0 });
+    const stream = newStream(stage);
+    stage.record(stream, { ...RECORDING, segmentFileLength: 8 * MIB });
+    while (ofType(stage, 'recordingStopped').length === 0) {
+      publish(stage, stream, 100_000);
+      world.step(100 * NS_PER_MS);
+    }
+    expect(ofType(stage, 'recordingWarning')).toMatchObject([{ warning: { kind: 'lowSpace', isLow: true } }]);
+  });
+
   it('is noticed before data is lost, and leaves a clean prefix', () => {
     const stage = startStage({ lowStorageSpaceThreshold: 4 * MIB });
     const stream = newStream(stage);

@@ -92,7 +92,8 @@ export class Recorder implements Agent {
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   #lastWatchNs = 0;
   #nextWatchNs = 0;
-  #isSpaceLow = false;
+  /** The free space that the warning of a low disk has named; undefined while the disk is not low. */
+  #lowUsableBytes: number | undefined;
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
@@ -398,9 +399,10 @@ export class Recorder implements Agent {
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      const isLow = isShort || usableBytes <= thresholdBytes;
-      if (isLow !== this.#isSpaceLow) {
-        this.#isSpaceLow = isLow;
+      // A recording that begins a segment is no longer short of the next one, although nothing was deleted.
+      const isLow = isShort || usableBytes <= Math.max(thresholdBytes, this.#lowUsableBytes ?? 0);
+      if (isLow !== (this.#lowUsableBytes !== undefined)) {
+        this.#lowUsableBytes = isLow ? usableBytes : undefined;
         this.#warn({ kind: 'lowSpace', usableBytes, thresholdBytes, isLow });
       }
     });
