@@ -23,8 +23,7 @@ export async function compactCommonJs(path: string): Promise<void> {
   const repaired = (await readFile(path, 'utf8')).replace(DYNAMIC_IMPORT, asPath).replace(FIELD_AS_EXPORT, '');
   // Without a format, esbuild takes the file for a script, and renames nothing at its top level.
   const { code } = await transform(repaired, {
-    minifyWhitespace: true,
-    minifyIdentifiers: true,
+    minify: true,
     lineLimit: LINE_LENGTH,
     charset: 'utf8',
   });

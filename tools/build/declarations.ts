@@ -12,6 +12,7 @@ import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { build, type Options } from 'tsup';
 import { withoutInternals } from './hide-internals.ts';
 import { tableNamesIn, withSettingComments } from './setting-comments.ts';
+import { withTabs } from './tabs.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
 const root = resolve('..', '..');
@@ -25,6 +26,9 @@ for (const path of filesIn(work, /\.d\.ts$/)) {
 }
 await bundle();
 await documentSettings();
+for (const path of filesIn('dist', /\.d\.cts$/)) {
+  writeFileSync(path, withTabs(readFileSync(path, 'utf8'), 4));
+}
 // The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
 for (const [name] of entries) {
   writeFileSync(join('dist', `${name}.d.ts`), `export * from './${name}.cjs';\n`);
