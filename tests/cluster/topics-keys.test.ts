@@ -103,7 +103,7 @@ it('revoke ends a loop that runs', async () => {
 });
 
 it('remove-caller passes on or deletes what a caller holds', async () => {
-  expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4 KiB .*\nshop 1 0 0 B/);
+  expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
   expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers may use a topic of this caller/);
   expect(await tool('node', 'remove-caller shop --heir office')).toBe(
     '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',

@@ -14,6 +14,7 @@ export const EXCUSES = {
   ],
   'deliveries.ts': [
     { within: 'held', from: 'false', to: 'true', reason: 'The constructor ignores isReady in a row with a lease.' },
+    { within: 'placeAt', from: 'length < 0', to: 'length <= 0', reason: 'No record has the length 0.' },
   ],
   'fields.ts': [
     {

@@ -15,7 +15,17 @@ const PACKAGES = [
   'node:crypto',
 ];
 
-const HOOKS = ['membershipOf', 'Membership', 'directorySettings', 'ENTRY_OVERHEAD_LENGTH'];
+const HOOKS = [
+  'membershipOf',
+  'Membership',
+  'directorySettings',
+  'ENTRY_OVERHEAD_LENGTH',
+  // The level of the disks reaches only typed services (ADR 259).
+  'DiskLevel',
+  'DISK_OK',
+  'DISK_EXHAUSTED',
+  'DISK_LEVEL_TIMER_IDS',
+];
 const LAYER = ['machine', 'topics', 'typed'].map((folder) => join(SOURCES, folder));
 
 /** Each name that a file imports or exports again, with its package or file. */

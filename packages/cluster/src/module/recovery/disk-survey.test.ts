@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { DiskSurvey } from './disk-survey.ts';
 
 it('a standby, which may have only the key of a replica, cannot answer a survey in place of a voter', () => {
   const dependencies = {
     config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
+    counters: { diskLevel: { get: () => DISK_OK } },
     memberFiles: { record: {} },
     platform: { host: { randomInt32: () => 7 }, clock: { nanoTime: () => 0 } },
     roster: { configuration: { changeTermId: 0 }, voters: { otherIds: [1, 2] } },
