@@ -210,7 +210,7 @@ export class PartStore {
         const isKept = this.#pending.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
         if (PART_NAME.test(name) && !isKept && this.#files.kind(path) === 'file') {
           length += this.#files.length(path);
-          this.#files.deleteFile(path);
+          this.writing(() => this.#files.deleteFile(path));
           this.#verdicts.delete(name);
           yield DISK_STEP;
         }

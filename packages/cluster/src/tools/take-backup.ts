@@ -91,13 +91,17 @@ class BackupRun {
 
   async run(): Promise<number> {
     const call = this.#call;
-    const { backup, config, platform } = this.#dependencies;
+    const { backup, config, follows, platform } = this.#dependencies;
     for (let count = 0; !call.signal.aborted; count++) {
       const { addedLength } = backup.parts;
       try {
         await this.#attempt(count);
         return EXIT_SUCCESS;
       } catch (error) {
+        // Another attempt would add another point, and so push an older one out.
+        if (this.#hasPoint && !follows && !call.signal.aborted) {
+          return fail(call, `the point is complete, but the pruning has failed: ${toError(error).message}`);
+        }
         if (error instanceof BackupDiskError) {
           return fail(call, `backup is incomplete: ${error.message}. The earlier points are unharmed`);
         }

@@ -222,3 +222,16 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
     await cluster.until(() => leader.service.cluster?.files.length('b') === 100);
     expect(['a', 'a1', 'a2'].map((name) => site.holes(leader, name))).toEqual(['', '', '10000-20000']);
   }));
+
+it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s', (follow) =>
+  inVault({}, async (vault) => {
+    await vault.backUp();
+    await vault.backUp();
+    const unused = `${'0'.repeat(32)}.part`;
+    vault.files.write(`${BACKUP}/archive/${unused}`, Buffer.from('unused'));
+    vault.host.disk.faults.failNext({ operation: 'delete', pathIncludes: unused, count: 4 }, 'EPERM');
+    const text = await vault.run('backup', { follow, keepLast: 2 });
+    expect(text).toMatch(/^1 .*EPERM/s);
+    expect(vault.points.map(({ id }) => id)).toEqual([2, 3]);
+  }),
+);
