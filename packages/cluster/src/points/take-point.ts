@@ -32,6 +32,8 @@ import { ReplayCopy } from './replay-copy.ts';
 
 /** That is more than an hour of a following backup. */
 const MAX_REPLACED_COUNT = 2000;
+/** The member may have damage in the log between two points. No point needs it, so the next attempt leaves it out. */
+const MAX_FAILED_BRIDGE_COUNT = 2;
 
 export interface TakerDependencies extends BackupPlan, QueryDependencies {
   readonly backup: BackupDirectory;
@@ -39,6 +41,14 @@ export interface TakerDependencies extends BackupPlan, QueryDependencies {
   /** Whether the log flows on after the first point. */
   readonly follows: boolean;
   readonly readsLocalFiles: boolean;
+}
+
+/** What one attempt of a run leaves for the next. */
+export interface RunMemory {
+  /** The newest point of this run. The run may replace it, and no other. */
+  pointId: number | undefined;
+  /** The attempts since that point that have failed in the log before the member's snapshot. */
+  failedBridgeCount: number;
 }
 
 /** A set of snapshots with its files. */
@@ -50,6 +60,7 @@ interface Base {
 
 export class PointTaker {
   readonly #dependencies: TakerDependencies;
+  readonly #memory: RunMemory;
   readonly #copies = new Set<ReplayCopy>();
   #source!: BackupSource;
   #archive!: ArchiveSession;
@@ -60,12 +71,12 @@ export class PointTaker {
   #fileSources: MemberSources | undefined;
   /** The newest point, if the log that flows continues it. */
   #previous: RestorePoint | undefined;
-  #hasTakenPrevious = false;
   /** The log that the member had at a time. */
   #goal = { position: 0, timeMs: 0 };
 
-  constructor(dependencies: TakerDependencies) {
+  constructor(dependencies: TakerDependencies, memory: RunMemory) {
     this.#dependencies = dependencies;
+    this.#memory = memory;
   }
 
   /** Call it between the steps of each task. */
@@ -79,6 +90,9 @@ export class PointTaker {
   }
 
   close(): void {
+    if (this.#base === undefined && this.#log !== undefined && this.#log.position < this.#snapshotPosition) {
+      this.#memory.failedBridgeCount++;
+    }
     for (const copy of this.#copies) {
       copy.close();
     }
@@ -160,7 +174,9 @@ export class PointTaker {
       throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${facts}`);
     }
     const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goal.position;
-    if (!isKept || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
+    const isBridgeGivenUp =
+      log.stopPosition < this.#snapshotPosition && this.#memory.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
+    if (!isKept || isBridgeGivenUp || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
       return undefined;
     }
     const lastPart = log.parts.at(-1);
@@ -311,7 +327,7 @@ export class PointTaker {
       throw new AeronError('FILE_ACCESS', 'a part of the point must be copied again');
     }
     this.#previous = this.#store(point, checksAll);
-    this.#hasTakenPrevious = true;
+    Object.assign(this.#memory, { pointId: this.#previous.id, failedBridgeCount: 0 });
     this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
     return this.#previous;
   }
@@ -322,7 +338,7 @@ export class PointTaker {
     const previous = this.#previous;
     if (previous === undefined) {
       backup.add(point);
-    } else if (!this.#hasTakenPrevious || previous.log.startPosition !== point.log.startPosition) {
+    } else if (previous.id !== this.#memory.pointId || previous.log.startPosition !== point.log.startPosition) {
       const parts = partsWithin(this.#writer.parts, previous.log.stopPosition, point.log.startPosition);
       backup.add({ ...point, bridge: { afterId: previous.id, parts } });
     } else if (isDue || previous.log.stopPosition < point.log.stopPosition) {

@@ -17,7 +17,7 @@ import { withToolDriver } from '../launcher/tool-driver.ts';
 import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
 import { BackupDiskError } from '../points/part-store.ts';
-import { PointTaker, type TakerDependencies } from '../points/take-point.ts';
+import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
 import { restoredLength } from '../points/write-point.ts';
 import { ownDriverOptions } from './own-archive.ts';
 import { progressOf, prune, runPointTask } from './point-commands.ts';
@@ -82,6 +82,7 @@ class BackupRun {
   readonly #dependencies: TakerDependencies;
   /** The failures since the last point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
+  readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0 };
   #hasPoint = false;
 
   constructor(call: ClusterToolCall, dependencies: TakerDependencies) {
@@ -138,7 +139,7 @@ class BackupRun {
     const endpoints = config.clusterConsensusEndpoints;
     const first = count % endpoints.length;
     const before = backup.points.at(-1);
-    const taker = new PointTaker(this.#dependencies);
+    const taker = new PointTaker(this.#dependencies, this.#memory);
     try {
       const point = await this.#run(taker, taker.takeFirst([...endpoints.slice(first), ...endpoints.slice(0, first)]));
       [this.#hasPoint, this.#outage] = [true, undefined];

@@ -235,3 +235,34 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
     expect(vault.points.map(({ id }) => id)).toEqual([2, 3]);
   }),
 );
+
+it('a following backup that connects again goes on with its point, and pushes no older one out', () =>
+  inVault({}, async (vault, site) => {
+    const { cluster, leader } = site;
+    await vault.backUp();
+    await site.append('a', 100);
+    const stop = new AbortController();
+    const following = vault.run('backup', { follow: true, keepLast: 2, signal: stop.signal });
+    await cluster.until(() => vault.points.length === 2);
+    const stopPosition = vault.points.at(-1)?.log.stopPosition ?? 0;
+    leader.kill();
+    await cluster.recover();
+    await cluster.until(() => (vault.points.at(-1)?.log.stopPosition ?? 0) > stopPosition);
+    stop.abort();
+    expect(await following).toMatch(/^0 .*tries again/s);
+    expect(vault.points.map(({ id }) => id)).toEqual([1, expect.any(Number)]);
+    await vault.expectRestore({}, new Map(site.lengths));
+  }));
+
+it('a run goes on without the log between two points if the member has damage there', () =>
+  inVault({}, async (vault, site) => {
+    await vault.backUp();
+    await site.fillLog();
+    await site.append('a', 100);
+    await site.cluster.snapshot();
+    site.leader.disk.flip('/data/archive/0-0.rec', 100_000);
+    expect((await vault.backUp()).text).toMatch(/tries again: .*damaged frame.*backing up: /s);
+    site.cluster.permitLoss();
+    await vault.stage.restoreAll();
+    await site.expectWhole();
+  }));
