@@ -125,10 +125,9 @@ export async function withBackup<Result>(
         progress: progressOf(call),
       };
       await whileStopped(call, () => runPointTask(call, importMirror(mirror, target), mirror.progress));
-    } else if (settings.archiveDirectoryName === undefined) {
-      backup.lockToRead();
     } else {
-      throw new ConfigurationError(`only the mirror of a ClusterBackup has an --archive-dir: directory=${directory}`);
+      refuseArchiveDirectory(directory, settings);
+      backup.lockToRead();
     }
     return await act(backup);
   } finally {
@@ -136,6 +135,13 @@ export async function withBackup<Result>(
     if (scratch !== undefined) {
       files.deleteTree(scratch);
     }
+  }
+}
+
+/** For a directory with restore points. @throws ConfigurationError. */
+export function refuseArchiveDirectory(directory: string, settings: ClusterToolCall['settings']): void {
+  if (settings.archiveDirectoryName !== undefined) {
+    throw new ConfigurationError(`only a member or a mirror has an --archive-dir: directory=${directory}`);
   }
 }
 

@@ -11,6 +11,7 @@ import { choosePoint } from '../points/choose-points.ts';
 import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
 import { newestNote, RESULTS_FILE_NAME } from '../typed/service/result-record.ts';
+import { refuseArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
 /** Where a replay can begin. */
@@ -35,6 +36,7 @@ export class StoredHistory {
   /** @throws AeronError INVALID_ARGUMENT if the directory has no history; FILE_ACCESS. */
   constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
     if (settings.pointId !== undefined || files.kind(`${given}/points`) === 'directory') {
+      refuseArchiveDirectory(given, settings);
       const { starts, log } = historyOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
       this.starts = starts;
       this.#log = log;

@@ -2,6 +2,7 @@
 /** Restore points. See ADR 257. */
 import { crc32 } from 'node:zlib';
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
+import { StoredHistory } from '@aeron/cluster/tools/stored-history';
 import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
 import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
 import { inVault, Vault } from './vault.ts';
@@ -265,4 +266,11 @@ it('a run goes on without the log between two points if the member has damage th
     site.cluster.permitLoss();
     await vault.stage.restoreAll();
     await site.expectWhole();
+  }));
+
+it('inspect and compare refuse --archive-dir for restore points, which have no archive', () =>
+  inVault({}, async (vault) => {
+    await vault.backUp();
+    const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };
+    expect(() => new StoredHistory(call as never)).toThrow('--archive-dir');
   }));
