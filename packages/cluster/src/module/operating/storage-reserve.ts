@@ -90,8 +90,10 @@ export class StorageReserve {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
+  /** Only voters count. A standby may have the key of a replica, which must not make all members take snapshots. */
   onDiskQuery({ memberId, isStorageLow }: DiskQuery, nowNs: number): void {
-    this.#reportedNsById.set(memberId, isStorageLow ? nowNs : Number.NEGATIVE_INFINITY);
+    const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
+    this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
 
   /** For the services, each term begins with disks that have room. So a leader need not know the last level. */

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import { DISK_OK } from '../../consensus/disk-levels.ts';
+import { StorageReserve } from './storage-reserve.ts';
+
+const nothing = (): void => undefined;
+
+/** The snapshots that a leader takes while a member says in every second survey that it lacks room. */
+function snapshotCountFor(memberId: number): number {
+  let count = 0;
+  const dependencies = {
+    config: { storageReserveLength: 0, retentionSnapshotCount: 2 },
+    counters: { clusterDiskLevel: { label: '', set: nothing, updateLabel: nothing } },
+    readiness: { clear: nothing },
+    roster: { memberId: 0 },
+  };
+  const followerDisks = [{ memberId: 1, level: DISK_OK }];
+  const view = { isAppending: true, commitPosition: 0, followerDisks, voters: { ids: [0, 1, 2], quorum: 2 } };
+  const reserve = new StorageReserve(dependencies as never, {
+    view: view as never,
+    admission: { isDiskFull: false, screensCalls: () => true },
+    trySnapshot: () => ++count > 0,
+  });
+  for (let step = 0; step < 10; step++) {
+    reserve.onDiskQuery({ type: 'DiskQuery', correlationId: step, memberId, isStorageLow: step % 2 === 0 }, step * 1e8);
+    reserve.poll(step * 1e8);
+  }
+  return count;
+}
+
+it('only a voter that lacks room causes snapshots, because a standby may have the key of a replica', () => {
+  expect([snapshotCountFor(2), snapshotCountFor(3)]).toEqual([5, 0]);
+});
