@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Damage in the files of a topic costs only the messages that it has hit. See ADR 262. */
+import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-pieces';
 import type { Topic } from '@aeron/cluster/typed';
 import { follow, range, run, type Stage } from './stage.ts';
 
@@ -152,4 +153,27 @@ it('a loss is not accepted while the member with the last copy is down, and hold
       expect(await readAll(clicks)).toEqual({ offsets: without(20) });
     },
     { ...SINGLE, nodes: 3 },
+  ));
+
+it('readers notice nothing if the growing file of the leader is that of another cluster, with the same lengths', () =>
+  run(
+    async ({ client, cluster }) => {
+      const clicks = await client.topic('clicks');
+      for (const offset of range(30)) {
+        await clicks.publish(Buffer.alloc(VALUE_LENGTH, offset));
+      }
+      await cluster.snapshot();
+      const leader = cluster.leader as Node;
+      const [path, name] = [filesOf(leader)[0] as string, 'topic-2-0.seg'];
+      const file = Buffer.from(cluster.world.platform(leader.host.name).files.read(path));
+      let prefix = NO_PREFIX;
+      for (const { position, end, bytes = Buffer.alloc(0) } of new FileWindow(name, 0, file).split(0, file.length)) {
+        bytes.fill(0xee, 20, 28); // the two fingerprints
+        const header = new DataView(file.buffer, file.byteOffset + position);
+        prefix = { length: end, checksum: writeHeader(header, hashOfName(name), prefix, [bytes]) };
+      }
+      leader.disk.overwrite(path, 0, file);
+      expect(await readAll(clicks)).toEqual({ offsets: range(30) });
+    },
+    { stepMs: 8 },
   ));

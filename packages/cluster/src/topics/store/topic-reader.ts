@@ -360,6 +360,7 @@ export class TopicReader {
       const after = { offset: nextOffset, timeMs, position: piece.end, fingerprint };
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
         // The checksum is right, so the piece is from a file of the same name. Its neighbours can't be trusted either.
+        this.#reportForeign(segmentNumber, piece.position);
         return [gapBetween(segmentNumber, start, end)];
       }
       if (known.position < before.position) {
@@ -370,6 +371,16 @@ export class TopicReader {
       known = after;
     }
     return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
+  }
+
+  /** Begins the repair. A scan notices pieces of another history only where they meet its own, or at the end. */
+  #reportForeign(segmentNumber: number, position: number): void {
+    const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
+    const name = this.#fileNameOf(segmentNumber);
+    if (this.#files.damageAt(name, position) === undefined) {
+      this.readLength += length;
+      this.#files.scan(name, 0, length + indexLength);
+    }
   }
 
   #indexOf(segmentNumber: number): Buffer {
