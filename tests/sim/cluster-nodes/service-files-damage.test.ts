@@ -155,3 +155,19 @@ it('members whose entry needs a piece without any copy wait, and go on after a r
     expect(await repair(leader)).toMatch(/^0 /);
     await site.expectWhole();
   }));
+
+it('a member that answers with an error may still have a copy', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader } = site;
+    const [witness, other] = site.followers;
+    await writeAndPurge(site);
+    [leader, other].forEach(({ disk }) => void disk.flip(pathOf('a'), 25_000));
+    witness.host.disk.faults.failNext({ operation: 'open', pathIncludes: pathOf('a') }, 'EMFILE');
+    expect(site.holes(leader, 'a')).toBe('20000-30000');
+    await cluster.until(() => damageAt(leader, 'a', 20_000)?.isRepairing === false);
+    expect(damageAt(leader, 'a', 20_000)).toMatchObject({
+      mayHaveCopy: true,
+      problem: expect.stringMatching(/EMFILE/),
+    });
+    await cluster.until(() => site.holes(leader, 'a') === '');
+  }));

@@ -3,9 +3,9 @@
 import type { Clock, Task } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import { differ, type FilePrefix } from '../files/file-pieces.ts';
-import { DISK_STEP, PieceReader, type Run, type Stretch } from '../files/piece-reader.ts';
+import { DISK_STEP, PieceReader, type ReadBytes, type Run, type Stretch } from '../files/piece-reader.ts';
 import { type ListedFile, neededStretches } from '../files/service-file-list.ts';
-import type { FileSource } from './file-sources.ts';
+import type { FileRange, FileSource } from './file-sources.ts';
 
 /** The next source is asked too if one has not answered in this time. */
 const PATIENCE_NS = 500e6;
@@ -18,6 +18,7 @@ export class SourcePool {
   readonly #clock: Clock;
   readonly #connectLimitNs: number;
   readonly #askedNs = new Map<FileSource, number>();
+  readonly #refusing = new Set<FileSource>();
   #lastAskedNs = 0;
 
   /** @param connectLimitNs after this time nobody waits for a source any more. */
@@ -63,6 +64,21 @@ export class SourcePool {
         return undefined;
       }
     }
+  }
+
+  /** As `FileSource.read`. */
+  *read(source: FileSource, range: FileRange): Task<Uint8Array> {
+    try {
+      return yield* source.read(range);
+    } catch (error) {
+      this.#refusing.add(source);
+      throw error;
+    }
+  }
+
+  /** Whether it has shown all that it was asked for. A member that is starting, for example, answers with errors. */
+  hasAnswered(source: FileSource): boolean {
+    return source.poll() === true && !this.#refusing.has(source);
   }
 
   close(): void {
@@ -224,6 +240,7 @@ class StretchFetch {
     const { serviceId, file } = this.#wanted;
     const { name } = file;
     const { to } = this.#stretch;
-    return new PieceReader(name, (position, length) => source.read({ serviceId, name, position, length }), to);
+    const read: ReadBytes = (position, length) => this.#pool.read(source, { serviceId, name, position, length });
+    return new PieceReader(name, read, to);
   }
 }

@@ -292,7 +292,7 @@ export class FileMender implements DamageListener {
       }
       const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
       suspect.answers = problemsText(problems) || otherwise;
-      suspect.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || source.poll() !== true);
+      suspect.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasAnswered(source));
     } catch (error) {
       suspect.mayHaveCopy = true;
       suspect.answers = `the disk does not take the repair: ${toError(error).message}`;
