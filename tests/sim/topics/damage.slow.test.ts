@@ -177,3 +177,17 @@ it('readers notice nothing if the growing file of the leader is that of another 
     },
     { stepMs: 8 },
   ));
+
+it('new damage beside a message without any copy is repaired, and not given up with it', () =>
+  run(
+    async (stage) => {
+      const { client, cluster } = stage;
+      const clicks = await fill(stage);
+      cluster.nodes.forEach((node) => void hit(node, 5));
+      expect(await client.admin.verify('clicks')).toMatchObject([damaged(5, 6).data]);
+      hit(cluster.leader as Node, 6);
+      expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(5, 6).data]);
+      expect(await readAll(clicks)).toEqual({ offsets: without(5) });
+    },
+    { ...SINGLE, nodes: 3 },
+  ));

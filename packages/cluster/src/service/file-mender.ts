@@ -108,16 +108,19 @@ export class FileMender implements DamageListener {
 
   damageAt(name: string, position: number): FileDamage | undefined {
     const suspect = this.#suspects.get(name);
+    // A caller sees damage that touches as one stretch, and may give up all of it. So the answer is about all of it.
+    const stretch =
+      suspect && rangeAt(suspect.scanned.reduce<readonly ByteRange[]>(withRange, suspect.damaged), position);
     if (
       suspect === undefined ||
+      stretch === undefined ||
       !this.#isLive(suspect) ||
-      rangeAt(suspect.file.givenUp, position) !== undefined ||
-      (rangeAt(suspect.scanned, position) ?? rangeAt(suspect.damaged, position)) === undefined
+      rangeAt(suspect.file.givenUp, position) !== undefined
     ) {
       return undefined;
     }
-    const awaitsLog = suspect.askedEnd !== undefined && position >= suspect.unwritableEnd;
-    if (rangeAt(suspect.tried, position) !== undefined && !awaitsLog) {
+    const awaitsLog = suspect.askedEnd !== undefined && stretch.to > suspect.unwritableEnd;
+    if (partsOutside(stretch, suspect.tried).length === 0 && !awaitsLog) {
       return {
         isRepairing: false,
         mayHaveCopy: suspect.mayHaveCopy,
