@@ -195,8 +195,12 @@ function unstoppable(call: ClusterToolCall): ClusterToolCall {
 
 function adviceFor(error: unknown): string {
   if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
-    const topics = 'For topics, aeron-topics verify names the damage, and aeron-topics accept-loss gives it up';
-    return `Start the members that are down. ${topics}. After that, run cluster-tool CLUSTER_DIR snapshot on the leader, and back up again`;
+    return [
+      'Start the members that are down',
+      'If an earlier backup has the bytes, run on the machine of a member: cluster-tool CLUSTER_DIR repair BACKUP_DIR',
+      'If none has, aeron-topics verify names the messages, and aeron-topics accept-loss TOPIC gives them up for good',
+      'Then back up again',
+    ].join('. ');
   }
   return isAeronError(error, 'LOG_GAP')
     ? 'The members delete faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'

@@ -210,7 +210,7 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
     const { cluster, leader } = site;
     await writeAndPurge(site);
     leader.disk.flip(pathOf('a2'), 15_000);
-    expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR snapshot/s);
+    expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR repair BACKUP_DIR.*accept-loss TOPIC/s);
     await site.call('give-up a2 10000 20000');
     expect(await vault.stage.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
     await site.fillLog();
