@@ -15,7 +15,12 @@ import { range, run, type Stage, texts } from '../topics/stage.ts';
 const TOPIC = 'orders';
 /** How many messages the topic has at the newest snapshot, at the backup, and in the end. */
 export const COUNTS = { snapshot: 42, backup: 44, all: 48 };
-export const PLACES = { CLUSTER_DIR: '/data/cluster', ARCHIVE_DIR: '/data/archive', BACKUP_DIR: BACKUP };
+export const PLACES = {
+  CLUSTER_DIR: '/data/cluster',
+  ARCHIVE_DIR: '/data/archive',
+  BACKUP_DIR: BACKUP,
+  MEMBER_DIR: '/data',
+};
 const OPTIONS = {
   allowsNodeFailures: true,
   checksDeterminism: false,
@@ -147,10 +152,12 @@ export class Site {
     expect(found).toEqual([...this.promised.map((offset) => textOf(offset).trim()), 'new']);
   }
 
-  async #topicsTool(machine: Machine, [name = '', ...args]: readonly string[]): Promise<ToolResult> {
+  async #topicsTool(machine: Machine, words: readonly string[]): Promise<ToolResult> {
+    const at = words.indexOf('--directory');
+    const [name = '', ...args] = at < 0 ? words : words.toSpliced(at, 2);
     const lines: string[] = [];
     const call = {
-      settings: resolveSettings(toolSettings, { options: { directory: '/data' } }),
+      settings: resolveSettings(toolSettings, { options: at < 0 ? {} : { directory: words[at + 1] } }),
       signal: new AbortController().signal,
       print: async (printed: string | readonly string[]) => void lines.push(...[printed].flat()),
     };

@@ -71,7 +71,8 @@ export function offsetsText({ firstOffset, nextOffset }: Omit<DamagedMessages, '
 /** The quotes keep a shell from reading `$events` as a variable. */
 export function damageAdvice(topic: string): string {
   const word = topic.startsWith('$') ? `'${topic}'` : topic;
-  return `Get them from a backup with aeron-topics repair BACKUP_DIR, or give them up with aeron-topics accept-loss ${word}`;
+  const repair = 'on the machine of a member: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR';
+  return `Get them from a backup, ${repair}. If no backup has them, give them up with aeron-topics accept-loss ${word}`;
 }
 
 export function damageText(messages: DamagedMessages, problem: string): string {
