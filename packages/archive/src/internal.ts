@@ -10,6 +10,7 @@ export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { isOutOfSpace } from './recorder/next-segment.ts';
+export { DAMAGE_REPORTS_NAME } from './server/conductor/shared-files.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
 export { readCommitFile } from './storage/commit-file.ts';
 export { importRecordings } from './storage/import-recordings.ts';

@@ -100,6 +100,39 @@ it('without any copy the cluster serves and replaces a member, until a backup me
     expect(await repair(wiped)).toMatch(/^0 .*mendedLength=0/);
   }));
 
+it('a member whose damage only another one has found learns of it, and gets the piece after a repair of the third', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    const repair = await backUp(site);
+    for (const node of cluster.nodes) {
+      node.disk.flip(pathOf('a'), 25_000);
+    }
+    expect(site.holes(leader, 'a')).toBe('20000-30000');
+    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 10_000), 5000);
+    expect(await repair(site.followers[0])).toMatch(/^0 /);
+    cluster.setCalmStep(50);
+    await cluster.until(() => site.notes(/is repaired/).length === 3, 15_000);
+    await site.expectWhole();
+  }));
+
+it('damage that a backup reports restarts no member, until one reads it and writes it again for all', () =>
+  onFileSite({ stepMs: 8 }, async (site) => {
+    const { cluster, followers } = site;
+    const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
+    await site.append('a', 1000);
+    await cluster.snapshot();
+    cluster.nodes.map(({ disk }) => disk.flip(pathOf('a'), 99));
+    expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^1 /);
+    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 1000), 5000);
+    await cluster.throughout(2000, () => expect(site.notes(/must restart/)).toEqual([]));
+    expect(site.holes(followers[0], 'a')).toBe('0-1000');
+    expect(damageAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
+    cluster.setCalmStep(50);
+    await cluster.until(() => site.notes(/is repaired/).length === 2, 30_000);
+    await site.expectWhole();
+  }));
+
 it('a member alone writes again what its log has, also from before its newest snapshot', () =>
   onFileSite({ nodes: 1, stepMs: 8 }, async (site) => {
     const { cluster, leader } = site;

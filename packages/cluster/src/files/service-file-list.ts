@@ -5,7 +5,9 @@
  *     service-files/SERVICE_ID/NAME.dat       the pieces
  *                              NAME.suspect   it may be damaged, so a start verifies it
  *                              NAME.needed    the service can't go on without a damaged piece of it
+ *                              reported       where other members have found damage in these files
  */
+import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
 import { AeronError, type Files, type Task } from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
 import { type FilePrefix, NO_PREFIX } from './file-pieces.ts';
@@ -63,13 +65,31 @@ export function filePath(directory: string, name: string, kind: FileKind = 'dat'
 export function namesOnDisk(files: Files, directory: string): Record<FileKind, Set<string>> {
   const names = { dat: new Set<string>(), suspect: new Set<string>(), needed: new Set<string>() };
   for (const stored of files.kind(directory) === 'directory' ? files.list(directory) : []) {
-    const [, stem, kind] = /^(.+)\.(dat|suspect|needed)$/.exec(stored) ?? [];
-    const name = stem?.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
+    const [, stem = '', kind] = /^(.+)\.(dat|suspect|needed)$/.exec(stored) ?? [];
+    const name = nameOfStem(stem);
     if (isFileName(name)) {
       names[kind as FileKind].add(name);
     }
   }
   return names;
+}
+
+function nameOfStem(stem: string): string {
+  return stem.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** Removes and returns what readers have told the archive. Nothing of it is verified. */
+export function takeDamageReports(files: Files, directory: string): { name: string; position: number }[] {
+  const path = `${directory}/${DAMAGE_REPORTS_NAME}`;
+  if (files.kind(path) === 'none') {
+    return [];
+  }
+  const text = Buffer.from(files.read(path)).toString();
+  files.deleteFile(path);
+  return Array.from(text.matchAll(/^(.+)\.dat (\d+)$/gm), ([, stem = '', position]) => ({
+    name: nameOfStem(stem),
+    position: Number(position),
+  }));
 }
 
 export function deleteIfPresent(files: Files, path: string): void {

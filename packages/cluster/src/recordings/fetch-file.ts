@@ -158,6 +158,8 @@ class StretchFetch {
   readonly #wanted: FetchedFile;
   readonly #stretch: Stretch;
   readonly #readers = new Map<FileSource, PieceReader>();
+  /** The sources that were told of their damage. Each then verifies its whole file. */
+  readonly #told = new Set<FileSource>();
   /** The source of the last run. It is asked first, because its next read is on its way. */
   #source: FileSource | undefined;
 
@@ -209,6 +211,11 @@ class StretchFetch {
       }
       if (source.poll() === true) {
         problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_HISTORY);
+        if (run === undefined && reader.problem === undefined && !this.#told.has(source)) {
+          const { serviceId, file } = this.#wanted;
+          this.#told.add(source);
+          yield* source.reportDamage?.({ serviceId, name: file.name, position }) ?? [];
+        }
       }
     }
     return undefined;

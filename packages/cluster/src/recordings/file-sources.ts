@@ -3,7 +3,7 @@
 import { settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type Files, polling, type Task, toError } from '@aeron/core/internal';
+import { AeronError, type Files, polling, type Task, toError, until } from '@aeron/core/internal';
 import { readerOfPath } from '../files/piece-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
@@ -38,6 +38,8 @@ export interface FileSource {
    * @throws Error if the source has nothing more of this file.
    */
   read(range: FileRange): Task<Uint8Array>;
+  /** Tells the owner of the copy that the piece at this position is damaged. It never throws. */
+  reportDamage?(place: Omit<FileRange, 'length'>): Task<void>;
   close(): void;
 }
 
@@ -118,6 +120,13 @@ export class ArchiveFileSource implements FileSource {
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
     }
+  }
+
+  /** A report that fails costs only time, because the scrub of that member finds the damage too. */
+  *reportDamage({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
+    const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
+    const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
+    yield* until('REPORT_DAMAGE', () => this.poll() !== true || request.isDone || undefined);
   }
 
   close(): void {

@@ -23,6 +23,7 @@ import {
   inspectFile,
   type ListedFile,
   namesOnDisk,
+  takeDamageReports,
 } from '../files/service-file-list.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -48,6 +49,9 @@ const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
 /** A step of the scrub reads 512 KiB, so it reads 1 MiB in a second. */
 const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
+const REPORT_INTERVAL_NS = 1e9;
+/** A reader's report may be false. So the checks that reports cause read at most 8 MiB in a second, on average. */
+const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
 interface FileKeeperDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
@@ -81,6 +85,7 @@ export class FileKeeper {
   #retryAtNs: number | undefined;
   #scrubAtNs: number;
   #scrub: Task<void> | undefined;
+  #reportsAtNs = Number.NEGATIVE_INFINITY;
   readonly #reported = new Set<string>();
 
   constructor(dependencies: FileKeeperDependencies) {
@@ -184,6 +189,7 @@ export class FileKeeper {
     const workCount = this.#flush(nowNs) + this.#removeReleased() + this.mender.poll(nowNs);
     this.#syncEarly();
     this.#pollScrub(nowNs);
+    this.#pollReports(nowNs);
     this.isBusy = workCount > 0 || this.mender.isBusy;
     return workCount;
   }
@@ -336,6 +342,29 @@ export class FileKeeper {
       throw error;
     }
     store.hasNewDirectory = false;
+  }
+
+  /** Has the files verified in which another member or a backup has found damage. */
+  #pollReports(nowNs: number): void {
+    if (nowNs < this.#reportsAtNs) {
+      return;
+    }
+    const { directory, live } = this.store;
+    const taken = new Set<StoredFile>();
+    this.#reportsAtNs = nowNs + REPORT_INTERVAL_NS;
+    try {
+      for (const { name, position } of takeDamageReports(this.#dependencies.platform.files, directory)) {
+        const file = live.get(name);
+        const isNews = file !== undefined && !taken.has(file) && this.mender.damageAt(name, position) === undefined;
+        if (isNews && position < file.writtenLength) {
+          taken.add(file);
+          this.mender.onReported(name);
+          this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;
+        }
+      }
+    } catch (error) {
+      this.#reportOnce(`the reports of damage can't be read: ${toError(error).message}`);
+    }
   }
 
   #pollScrub(nowNs: number): void {

@@ -64,6 +64,8 @@ class SuspectFile {
   readonly file: StoredFile;
   /** Whether there may be more damage than `damaged` has. */
   needsCheck = true;
+  /** Only others have met the damage. They must not restart this member, so it does not ask its log yet. */
+  isOnlyReported = false;
   /** What scans have found since the last check began. */
   scanned = NO_RANGES;
   damaged: readonly Stretch[] = [];
@@ -153,10 +155,20 @@ export class FileMender implements DamageListener {
   /** Begins a repair, unless all of the damage is known. */
   onFound(name: string, ranges: readonly ByteRange[]): void {
     const known = this.#suspects.get(name);
+    if (known?.isOnlyReported && ranges.length > 0) {
+      known.isOnlyReported = false;
+      this.askAgain(name);
+    }
     for (const range of outside(outside(ranges, known?.damaged ?? []), known?.scanned ?? [])) {
       const suspect = this.#suspect(name);
       suspect.scanned = withRange(suspect.scanned, range);
     }
+  }
+
+  /** Verifies a file of which another member or a backup says that it is damaged. */
+  onReported(name: string): void {
+    const isNew = !this.#suspects.has(name);
+    this.#suspect(name).isOnlyReported ||= isNew;
   }
 
   /** Takes what the start of the member could not repair. */
@@ -335,7 +347,7 @@ export class FileMender implements DamageListener {
     const { config, link, onError, store } = this.#dependencies;
     const { name } = suspect.file;
     const end = suspect.tried.at(-1)?.to;
-    if (end === undefined || suspect.askedEnd !== undefined) {
+    if (end === undefined || suspect.askedEnd !== undefined || suspect.isOnlyReported) {
       return;
     }
     // Without the mark, the next start would not know why it was asked for.

@@ -89,6 +89,12 @@ it('with keys, a replica may read the files, and no name leads out of their dire
       expect(await share(local, '/data')).toContain('only a directory named service-files');
       expect(await read(local)).toBeUndefined();
       expect(await read(local, { position: 1 })).toBeUndefined();
+      // A flood of false reports costs at most one check of the file in a second.
+      const reads = site.watch(site.leader, 'read');
+      const report = (position: number) => read(local, { position, length: 0 });
+      await Promise.all(Array.from({ length: 80 }, (_, position) => report(position)));
+      await cluster.advance(2500);
+      expect([1, 2]).toContain(reads.filter((name) => name === 'a.dat').length);
       for (const changes of [
         { fileName: '../../node-state.dat' },
         { serviceId: -1 },

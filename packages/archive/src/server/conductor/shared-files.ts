@@ -13,8 +13,12 @@ const MAX_READ_LENGTH = 512 * 1024;
 /** With its header it fits a message at the shortest term length. */
 const CHUNK_LENGTH = 8000;
 const MAX_SHARE_COUNT = 100;
+const MAX_REPORT_COUNT = 64;
 /** It has no separator, so it can't lead out of the directory. */
 const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
+
+/** A file beside those of a service, with a line `FILE_NAME POSITION` for damage that readers have found. */
+export const DAMAGE_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
@@ -56,7 +60,7 @@ export class SharedFiles {
   #bytesOf({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
     const { clock, files } = this.#platform;
     const facts = `serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
-    const isRange = Number.isSafeInteger(position) && position >= 0 && length > 0 && length <= MAX_READ_LENGTH;
+    const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
       throw new ArchiveError('GENERIC', `the request for a file is invalid: ${facts}`);
     }
@@ -66,13 +70,14 @@ export class SharedFiles {
       throw new ArchiveError('GENERIC', `no member of this cluster shares its files here: clusterId=${clusterId}`);
     }
     const bytes = new Uint8Array(length);
-    let readLength: number;
+    let readLength = 0;
     try {
       const path = `${share.directory}/${serviceId}/${fileName}`;
-      readLength =
-        files.kind(path) === 'none'
-          ? 0
-          : withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
+      if (files.kind(path) !== 'none' && length === 0) {
+        this.#report(`${share.directory}/${serviceId}/${DAMAGE_REPORTS_NAME}`, fileName, position);
+      } else if (files.kind(path) !== 'none') {
+        readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
+      }
     } catch (error) {
       throw new ArchiveError('GENERIC', `the file can't be read: ${facts}: ${toError(error).message}`);
     }
@@ -80,5 +85,16 @@ export class SharedFiles {
       share.readNs = clock.nanoTime();
     }
     return bytes.subarray(0, readLength);
+  }
+
+  /** The service takes the reports, and verifies the files itself. See ADR 261. */
+  #report(path: string, fileName: string, position: number): void {
+    const { files } = this.#platform;
+    const text = files.kind(path) === 'none' ? '' : Buffer.from(files.read(path)).toString();
+    const line = `${fileName} ${position}`;
+    const lines = text.split('\n');
+    if (lines.length <= MAX_REPORT_COUNT && !lines.includes(line)) {
+      files.write(path, Buffer.from(`${text}${line}\n`));
+    }
   }
 }
