@@ -119,6 +119,21 @@ it('a worker that was given a damaged message gives it back, and that counts as 
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
+it('verify has the members asked again, so it finds no damage just after a repair of a follower', () =>
+  run(
+    async (stage) => {
+      const { client, cluster } = stage;
+      await fill(stage);
+      for (const node of cluster.nodes) {
+        hit(node, 10);
+      }
+      expect(await client.admin.verify('clicks')).toMatchObject([damaged(10, 11).data]);
+      hit(cluster.nodes.find((node) => node !== cluster.leader) as Node, 10); // the bytes are intact again
+      expect(await client.admin.verify('clicks')).toEqual([]);
+    },
+    { ...SINGLE, nodes: 3 },
+  ));
+
 it('readers and workers notice nothing while each message has one intact copy', () =>
   run(
     async (stage) => {

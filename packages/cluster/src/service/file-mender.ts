@@ -73,6 +73,8 @@ class SuspectFile {
   tried = NO_RANGES;
   answers = '';
   mayHaveCopy = true;
+  /** The answers of an attempt that is running are too old. */
+  mustAskAgain = false;
   /** What the start of the member has left. Another start would not help. */
   loaded = NO_RANGES;
   /** The log can't write anything again that lies before this position. */
@@ -176,6 +178,16 @@ export class FileMender implements DamageListener {
     const facts = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
     Object.assign(this.#suspect(file.name), facts);
     this.#mark(file.name, 'suspect');
+  }
+
+  askAgain(name: string): void {
+    const suspect = this.#suspects.get(name);
+    if (suspect !== undefined) {
+      suspect.mustAskAgain = true;
+      suspect.tried = NO_RANGES;
+      suspect.foundNs = this.#dependencies.platform.clock.nanoTime();
+      this.#retryNow(suspect);
+    }
   }
 
   onGivenUp(name: string): void {
@@ -297,6 +309,7 @@ export class FileMender implements DamageListener {
     const { config, platform, store } = this.#dependencies;
     const { file } = suspect;
     const isRetry = !suspect.needsCheck;
+    suspect.mustAskAgain = false;
     yield* this.#check(suspect);
     try {
       const { serviceId } = config;
@@ -313,6 +326,9 @@ export class FileMender implements DamageListener {
       suspect.answers = `the disk does not take the repair: ${toError(error).message}`;
     }
     suspect.damaged = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    if (suspect.mustAskAgain) {
+      return; // it is still due
+    }
     suspect.tried = suspect.damaged;
     suspect.retryAtNs = platform.clock.nanoTime() + suspect.pauseNs;
     suspect.pauseNs = Math.min(2 * suspect.pauseNs, LONGEST_PAUSE_NS);

@@ -24,6 +24,7 @@ export interface DamageListener {
   foreignRanges(name: string): readonly ByteRange[];
   /** Gets what a scan has found outside the given-up ranges. */
   onScanned(name: string, pieces: readonly FilePiece[]): void;
+  askAgain(name: string): void;
   onGivenUp(name: string): void;
   /** The service can't go on without this piece. */
   onNeeded(name: string, position: number): never;
@@ -156,6 +157,11 @@ export class ServiceFiles {
    */
   damageAt(name: string, position: number): FileDamage | undefined {
     return this.#dependencies.damage.damageAt(name, position);
+  }
+
+  /** @internal Forgets what the other members have answered about the damage of a file, and asks them now. */
+  askAgain(name: string): void {
+    this.#dependencies.damage.askAgain(name);
   }
 
   /**

@@ -32,6 +32,7 @@ export class ReplayedFiles {
         damageAt: () => undefined,
         foreignRanges: () => [],
         onScanned: () => undefined,
+        askAgain: () => undefined,
         onGivenUp: () => undefined,
         onNeeded: (name, position) => {
           const problem = `a piece is not intact: position=${position}`;

@@ -73,10 +73,9 @@ export interface AdminCalls {
 
 async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
   const found: Damage[] = [];
-  let step = await link.query('aeron.verify', { topic, offset: 0 }, options);
+  let step = await link.query('aeron.verify', { topic, offset: null }, options);
   // A topic that keeps growing must not keep this from ending.
   const { endOffset } = step;
-  found.push(...step.damage);
   while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
     found.push(...step.damage);

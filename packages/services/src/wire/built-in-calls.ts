@@ -402,8 +402,8 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.verify': {
     kind: 'query',
-    doc: 'Reads a few MiB of a topic from the disk, and names the parts that no member could repair.',
-    fields: { ...OF_TOPIC, offset: COUNT },
+    doc: 'Reads a few MiB of a topic from the disk, and names the parts that no member could repair. Without an offset it reads nothing, and has the members asked again for the known damage.',
+    fields: { ...OF_TOPIC, offset: orNull(COUNT) },
     result: plain<Verified>(
       '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, `mayHaveCopy` and `problem`',
     ),

@@ -191,8 +191,12 @@ export function isWorthTaking(topics: Topics, consumer: SharedConsumer): boolean
 }
 
 /** One step through the files of a topic, also through the part that retention has cut off but not freed. */
-export function verifyFrom(reader: TopicReader, firstOffset: number): Verified {
+export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
+  if (firstOffset === null) {
+    reader.askAgain(); // an operator may have mended another member since it was last asked
+    return { damage: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
+  }
   const damage: Damage[] = [];
   let nextOffset = Math.max(firstOffset, log.segments[0]?.firstOffset ?? log.nextOffset);
   while (nextOffset < log.nextOffset && reader.readLength < MAX_READ_LENGTH && damage.length < MAX_DAMAGE_COUNT) {

@@ -29,7 +29,7 @@ const CACHED_RECORD_LENGTH = 8;
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic or history';
 
-export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt'>;
+export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
 
 /** Batches that this member can't read. Their neighbours tell which offsets they have. */
 interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
@@ -205,6 +205,13 @@ export class TopicReader {
     const timeMs = known?.offset === offset ? known.timeMs : this.#stretchAt(offset).timeMs;
     knownTimes.set(consumer, { offset, timeMs });
     return Math.max(0, nowMs - timeMs);
+  }
+
+  /** The known damage of the topic counts as being repaired, until the other members have answered again. */
+  askAgain(): void {
+    for (const segment of this.#log.segments) {
+      this.#files.askAgain(this.#log.fileNameOf(segment));
+    }
   }
 
   /**
