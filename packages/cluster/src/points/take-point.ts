@@ -30,6 +30,8 @@ import { PointReader } from './read-point.ts';
 import { framesOf, RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
+/** A following backup asks its member about once a second. An election takes less than this. */
+const SILENCE_LIMIT_NS = 3e9;
 /** That is more than an hour of a following backup. */
 const MAX_REPLACED_COUNT = 2000;
 /** The member may have damage in the log between two points. No point needs it, so the next attempt leaves it out. */
@@ -132,8 +134,14 @@ export class PointTaker {
         this.#base = yield* this.#copyBase(yield* this.#copySnapshots());
       }
     }
-    yield* this.#setGoal();
+    const silent = `the member does not answer. It is down, cut off or stalled: endpoint=${this.endpoint}`;
+    yield* within(this.#dependencies.platform.clock, SILENCE_LIMIT_NS, silent, this.#setGoal());
     return yield* this.#complete(this.#base as Base, asks);
+  }
+
+  /** That of the member from which it copies, once it has found one. */
+  get endpoint(): string | undefined {
+    return this.#source?.endpoint;
   }
 
   get #snapshotPosition(): number {

@@ -84,6 +84,8 @@ class BackupRun {
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0 };
   #hasPoint = false;
+  /** The member of the last attempt. It is asked last, because it may be down. */
+  #lastEndpoint: string | undefined;
 
   constructor(call: ClusterToolCall, dependencies: TakerDependencies) {
     this.#call = call;
@@ -138,10 +140,13 @@ class BackupRun {
     const { backup, config, follows } = this.#dependencies;
     const endpoints = config.clusterConsensusEndpoints;
     const first = count % endpoints.length;
+    const order = [...endpoints.slice(first), ...endpoints.slice(0, first)].sort(
+      (a, b) => Number(a === this.#lastEndpoint) - Number(b === this.#lastEndpoint),
+    );
     const before = backup.points.at(-1);
     const taker = new PointTaker(this.#dependencies, this.#memory);
     try {
-      const point = await this.#run(taker, taker.takeFirst([...endpoints.slice(first), ...endpoints.slice(0, first)]));
+      const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
       if (before !== undefined && before.history !== point.history) {
         const facts = `history=${point.history} earlierHistory=${before.history}`;
@@ -153,6 +158,7 @@ class BackupRun {
       const lengths = `length=${restoredLength(point)} addedLength=${backup.parts.addedLength}`;
       call.print(`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
     } finally {
+      this.#lastEndpoint = taker.endpoint;
       taker.close();
     }
     await runPointTask(call, prune(call, backup));

@@ -184,6 +184,29 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
+it('a following backup notices within seconds that its member is killed, and asks the others first', () =>
+  inVault({ nodes: 3 }, async (vault, { cluster, leader }) => {
+    const stop = new AbortController();
+    const lines: string[] = [];
+    const properties = {
+      ...PROPERTIES,
+      'aeron.image.liveness.timeout': '10s',
+      'aeron.archive.message.timeout': '10s',
+      'aeron.cluster.backup.response.timeout': '10s',
+    };
+    // The second attempt would begin with the second endpoint.
+    const endpoints = vault.stage.endpoints.split(',');
+    const ordered = endpoints.toSpliced(leader.id, 1).toSpliced(1, 0, `${endpoints[leader.id]}`);
+    const options = { follow: true, properties, signal: stop.signal, print: (line: string) => void lines.push(line) };
+    const following = vault.run(`backup ${ordered}`, options);
+    await cluster.until(() => lines.length === 1);
+    leader.kill();
+    await cluster.until(() => lines.length === 3, 7000);
+    stop.abort();
+    await following;
+    expect(lines.join('\n')).toMatch(/up to date.*\n.*tries again: the member does not answer.*\n.*up to date/);
+  }));
+
 it('a following backup ends with an error if the cluster stays away', () =>
   inVault({}, async (vault, site) => {
     site.leader.kill();
