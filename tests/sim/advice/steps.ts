@@ -3,9 +3,10 @@
 import { REMEDIES, type Remedy } from '@aeron/cluster/consensus/refusals';
 import type { Machine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/stage.ts';
-import { COUNTS, type Site } from './site.ts';
+import { COUNTS, PLACES, type Site } from './site.ts';
 
 export const APP_VERSION = 'aeron.cluster.app.version';
+export const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR';
 /** Where a mistake has put what belongs into `/data`. */
 export const ELSEWHERE = '/data/elsewhere';
 
@@ -70,6 +71,14 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
       await site.shell(site.leader, `cluster-tool CLUSTER_DIR add-member ${address} standby`);
     }),
   RESTORE: restore,
+  RESTORE_AGAIN({ site, machine }) {
+    site.promised = range(COUNTS.backup);
+    return site.restart([machine], ({ name }) => {
+      const { files } = site.cluster.world.platform(name);
+      [PLACES.CLUSTER_DIR, PLACES.ARCHIVE_DIR].map((path) => files.deleteTree(path));
+      return site.shell(machine, RESTORE);
+    });
+  },
   NAME_MEMBERS(advice) {
     advice.site.members.map((each) => Object.assign(each, { peers: advice.site.addresses }));
     return restore(advice);

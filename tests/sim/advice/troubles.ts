@@ -7,9 +7,8 @@ import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { Machine } from '../cluster-nodes/operator/machine.ts';
 import { range } from '../topics/stage.ts';
 import { COUNTS, onSite, PLACES, type Site } from './site.ts';
-import { APP_VERSION, ELSEWHERE, follow, type Step, stepsIn } from './steps.ts';
+import { APP_VERSION, ELSEWHERE, follow, RESTORE, type Step, stepsIn } from './steps.ts';
 
-const RESTORE = 'cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR';
 const SERVICE_FILES = '/data/cluster/service-files/0';
 const LOG = '/data/archive/0-262144.rec';
 const LOG_STREAM_ID = 100;
@@ -43,13 +42,18 @@ const REFUSAL_CAUSES: Record<keyof typeof REFUSALS, Cause> = {
   RESTORE_INCOMPLETE: {
     sizes: [1, 3],
     needsBackup: true,
-    provoke: (site, machine) =>
-      site.restart([machine], async ({ node }) => {
+    provoke: (site, machine, step) =>
+      site.restart(step === 'RESTORE_AGAIN' ? site.members : [machine], async (each) => {
+        const { node } = each;
         const { syncMs } = node.host.disk.faults;
         node.wipeDisk();
+        if (each !== machine) {
+          return await site.shell(each, RESTORE);
+        }
         node.disk.slowSyncs(Number.POSITIVE_INFINITY);
         await site.tryShell(machine, RESTORE, 100);
         node.host.disk.faults.syncMs = syncMs;
+        return expect((await site.tryShell(machine, RESTORE)).text).toMatch(/was interrupted.*To finish the restore/);
       }),
   },
   NOT_IN_BACKUP: {

@@ -9,6 +9,8 @@ export const REMEDIES = {
   JOIN: 'To bring it into the running cluster, start it with empty directories and join (aeron.cluster.join); if that cluster does not list its address, first run on a member: cluster-tool CLUSTER_DIR add-member ADDRESS',
   RESTORE:
     'To go back to a backup, stop all members, and restore the same backup into empty directories on each: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR',
+  RESTORE_AGAIN:
+    'To finish the restore, delete this cluster directory and its archive directory, which have only what it has left, and run the same command again',
   NAME_MEMBERS:
     'For other members or addresses, restore again on each, and name all members: cluster-tool BACKUP_DIR restore CLUSTER_DIR ARCHIVE_DIR ADDRESSES',
   FORCE:
@@ -31,7 +33,10 @@ export type Remedy = keyof typeof REMEDIES;
 export const REFUSALS = {
   REMOVED: { problem: 'the directory belongs to a member that was removed', remedies: ['JOIN'] },
   IS_BACKUP: { problem: 'the directory is a backup, on which no member may run', remedies: ['RESTORE'] },
-  RESTORE_INCOMPLETE: { problem: 'the restore into this directory was interrupted', remedies: ['RESTORE', 'JOIN'] },
+  RESTORE_INCOMPLETE: {
+    problem: 'the restore into this directory was interrupted',
+    remedies: ['RESTORE_AGAIN', 'RESTORE', 'JOIN'],
+  },
   NOT_IN_BACKUP: {
     problem: 'the directory was restored for other members or addresses than the settings name',
     remedies: ['NAME_MEMBERS', 'JOIN'],

@@ -4,7 +4,10 @@ import { crc32 } from 'node:zlib';
 import { AeronError, EXIT_SUCCESS, syncNamesAbove } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
 import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
+import { awaitsHistory } from '../consensus/plan-start.ts';
+import { REFUSALS, REMEDIES } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
+import { readNewestCopy } from '../files/member-record.ts';
 import type { BackupDirectory } from '../points/backup-directory.ts';
 import { choosePoint, endingAt, parseTarget, type RestoreTarget } from '../points/choose-points.ts';
 import { positionsText, type RestorePoint, timeText } from '../points/manifest.ts';
@@ -32,7 +35,14 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
   const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = contentsOf(target);
   if (existing !== undefined) {
-    throw new AeronError('FILE_ACCESS', `restore needs empty directories: found=${existing}; move the old files away`);
+    // It deletes nothing itself, because the interrupted command may have had another archive directory.
+    const record = readNewestCopy(files, clusterDirectory);
+    throw new AeronError(
+      'FILE_ACCESS',
+      record !== undefined && awaitsHistory(record) && record.configuration === undefined
+        ? `${REFUSALS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${REMEDIES.RESTORE_AGAIN}`
+        : `restore needs empty directories: found=${existing}; move the old files away`,
+    );
   }
   await withBackup(call, wanted, async (backup) => {
     const open = await openPoint(call, backup, wanted);

@@ -320,6 +320,7 @@ export class Operator {
     return {
       JOIN: (isKept || (goal.type === 'force' && goal.survivor !== machine)) && (() => this.join(machine)),
       RESTORE: goal.type === 'restore' && goal.attemptCount === 0 && restoreAll([]),
+      RESTORE_AGAIN: false, // the same text offers RESTORE, which this operator follows
       NAME_MEMBERS: goal.type === 'restore' && restoreAll(this.addresses),
       FORCE:
         goal.type === 'force' &&
