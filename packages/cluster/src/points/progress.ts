@@ -10,17 +10,17 @@ export class Progress {
   workLength = 0;
   readonly #clock: Clock;
   readonly #print: (line: string) => void;
-  #dueNs: number;
+  #dueNs = 0;
   #stage: { readonly name: string; totalLength: number; doneLength: number } | undefined;
 
   constructor(clock: Clock, print: (line: string) => void) {
     this.#clock = clock;
     this.#print = print;
-    this.#dueNs = clock.nanoTime() + INTERVAL_NS;
   }
 
   begin(name: string, totalLength = 0): void {
     this.#stage = { name, totalLength, doneLength: 0 };
+    this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
   }
 
   /** The stage has turned out to be longer. */
@@ -41,12 +41,10 @@ export class Progress {
       return;
     }
     stage.doneLength += length;
-    if (this.#clock.nanoTime() >= this.#dueNs) {
+    // The total may still grow, so 100% would say nothing.
+    if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#dueNs) {
       this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
-      const [done, total] = [
-        stage.doneLength / BYTES_PER_MIB,
-        Math.max(stage.doneLength, stage.totalLength) / BYTES_PER_MIB,
-      ];
+      const [done, total] = [stage.doneLength / BYTES_PER_MIB, stage.totalLength / BYTES_PER_MIB];
       this.#print(
         `${stage.name}: ${done.toFixed(1)} of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`,
       );

@@ -285,7 +285,7 @@ it('a run goes on without the log between two points if the member has damage th
     await site.append('a', 100);
     await site.cluster.snapshot();
     site.leader.disk.flip('/data/archive/0-0.rec', 100_000);
-    expect((await vault.backUp()).text).toMatch(/tries again: .*damaged frame.*backing up: /s);
+    expect((await vault.backUp()).text).toMatch(/tries again: .*damaged frame.*backup is complete/s);
     site.cluster.permitLoss();
     await vault.stage.restoreAll();
     await site.expectWhole();
