@@ -60,7 +60,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
         : [],
     );
     const problem = `the log in the backup does not cover --to=${textOf(wanted)}`;
-    throw new AeronError('INVALID_ARGUMENT', `${problem}: ${nearest.join(', and ')}. Choose a point with --point`);
+    const advice = 'list-points shows all ranges. Choose a place in one of them, or a point with --point';
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
   }
   const other = covering.find(({ history }) => history !== found.history);
   if (other !== undefined) {

@@ -54,7 +54,9 @@ it('a restore ends at a time or a position, also between the snapshots of two po
       await vault.expectRestore({ to }, lengths);
     }
     for (const to of ['32', '99999999', '1999-01-01T00:00Z', '2999-01-01T00:00Z']) {
-      expect(await vault.run(RESTORE, { to })).toMatch(/^INVALID_ARGUMENT .*does not cover.*point \d covers/);
+      expect(await vault.run(RESTORE, { to })).toMatch(
+        /^INVALID_ARGUMENT .*does not cover.*point \d covers.*list-points/,
+      );
     }
     expect(await vault.run(RESTORE, { to: '2030-01-01T00:00' })).toContain('a time with its zone');
     expect(await vault.run(RESTORE, { pointId: 9 })).toContain('no such point');
