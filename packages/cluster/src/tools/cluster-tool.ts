@@ -13,6 +13,7 @@ import {
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
+import { isMirror } from '../points/backup-directory.ts';
 import { COMMANDS } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
@@ -87,6 +88,16 @@ export class ClusterTool {
     const row = findCommand(COMMANDS, command, args);
     if (this.#call.settings.isDryRun && !row.options?.includes('isDryRun')) {
       throw new ConfigurationError(`the command has no dry run: command=${command}`);
+    }
+    const { directory, platform } = this.#call;
+    if (
+      !row.takesPoints &&
+      platform.files.kind(`${directory}/points`) !== 'none' &&
+      !isMirror(platform.files, directory)
+    ) {
+      const problem = `the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
+      const advice = `To go back to an earlier state, choose one with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
     return await row.run(this.#call, args);
   }

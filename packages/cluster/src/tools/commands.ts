@@ -34,6 +34,8 @@ import { verifyBackup } from './verify-backup.ts';
 
 interface CommandRow extends CommandFacts {
   readonly options?: readonly (keyof typeof TOOL_OPTIONS)[];
+  /** Whether its directory may be one with restore points. */
+  readonly takesPoints?: true;
   /** @returns the exit code. */
   readonly run: (call: ClusterToolCall, args: readonly string[]) => number | Promise<number>;
 }
@@ -159,17 +161,20 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<consensus-endpoints>',
     doc: 'Adds a restore point to the directory. It copies only what is new.',
     options: ['catchupEndpoint', 'follow', 'isQuick', 'keepLast', 'keepWithinMs'],
+    takesPoints: true,
     run: takeBackup,
   },
   'list-points': {
     group: 'Back up and restore',
     doc: 'Prints the restore points, with the times and positions that each covers.',
+    takesPoints: true,
     run: listPoints,
   },
   'prune-points': {
     group: 'Back up and restore',
     doc: 'Deletes old restore points. The newest always stays.',
     options: ['keepLast', 'keepWithinMs', 'isDryRun'],
+    takesPoints: true,
     run: prunePoints,
   },
   'verify-backup': {
@@ -177,6 +182,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[service...]',
     doc: 'Reads all points, or one. The services load and replay the newest in a scratch node.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
+    takesPoints: true,
     run: verifyBackup,
   },
   restore: {
@@ -184,6 +190,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<new-cluster-dir> <new-archive-dir> [address...]',
     doc: 'Makes the directories of a member from a restore point. With addresses, the cluster goes on with those members.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'to'],
+    takesPoints: true,
     run: restore,
   },
   'backup-query': {
@@ -217,6 +224,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<service> [calls | tables] [name...]',
     doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
+    takesPoints: true,
     run: inspect,
   },
   compare: {
@@ -224,6 +232,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<new-service> [deployed-service]',
     doc: 'Replays the history of a typed service with new code, and names the first difference.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
+    takesPoints: true,
     run: compare,
   },
   'recording-log': {

@@ -60,6 +60,7 @@ it('a restore ends at a time or a position, also between the snapshots of two po
     }
     expect(await vault.run(RESTORE, { to: '2030-01-01T00:00' })).toContain('a time with its zone');
     expect(await vault.run(RESTORE, { pointId: 9 })).toContain('no such point');
+    expect(await vault.run('invalidate-latest-snapshot')).toMatch(/^INVALID_ARGUMENT .*is a backup.*restore .*--point/);
   }));
 
 it('a directory takes points of a new history, whose files have the same names and other bytes', () =>
