@@ -72,7 +72,7 @@ export const ARCHIVE_ERROR_CODES = {
   STORAGE_SPACE: {
     value: 11,
     doc: 'The disk of the archive has too little space.',
-    advice: 'Free disk space, or purge old recordings.',
+    advice: 'Free disk space. Unless the archive is that of a cluster member, you can also purge old recordings.',
   },
   UNKNOWN_REPLICATION: {
     value: 12,
