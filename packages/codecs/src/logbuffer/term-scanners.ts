@@ -6,7 +6,10 @@
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
-import { alignFrame, FRAME_ALIGNMENT, isPaddingFrame } from './frame-descriptor.ts';
+import { alignFrame, FRAME_ALIGNMENT, PADDING_FRAME_TYPE } from './frame-descriptor.ts';
+
+/** The second word of a frame has its type in the upper half. The scans read it without a call for each frame. */
+const TYPE_SHIFT = 16;
 
 // Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term,
 // even for invalid frame lengths.
@@ -41,8 +44,8 @@ export class TermScanner {
       if (frameLength <= 0 || frameLength > capacity - frameOffset) {
         break; // no frame, or an invalid length
       }
-      let length = alignFrame(frameLength);
-      if (isPaddingFrame(termBuffer, frameOffset)) {
+      let length = (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT;
+      if ((termBuffer.int32[(frameOffset >> 2) + 1] as number) >>> TYPE_SHIFT === PADDING_FRAME_TYPE) {
         padding = Math.max(length, DATA_HEADER_LENGTH) - DATA_HEADER_LENGTH;
         length = DATA_HEADER_LENGTH;
       }
@@ -84,7 +87,7 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
       step = alignFrame(frameLength);
     }
     const end = offset + step;
-    if (isPaddingFrame(termBuffer, offset)) {
+    if ((termBuffer.int32[(offset >> 2) + 1] as number) >>> TYPE_SHIFT === PADDING_FRAME_TYPE) {
       return offset === termOffset ? end : offset;
     }
     if (end > limit) {

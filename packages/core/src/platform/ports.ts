@@ -278,6 +278,22 @@ export type DatagramHandler = (
   context: number,
 ) => void;
 
+/**
+ * Called for datagrams that a bulk receiver got as one. They lie behind each other, and all but the last have
+ * `segmentLength` bytes.
+ *
+ * @returns whether it has taken them all. Otherwise the `DatagramHandler` gets them one by one.
+ */
+export type DatagramRunHandler = (
+  buffer: Uint8Array,
+  offset: number,
+  length: number,
+  sourceAddress: string,
+  sourcePort: number,
+  context: number,
+  segmentLength: number,
+) => boolean;
+
 /** Value of `DatagramSocket.burstLength` if there is no limit. */
 export const UNBOUNDED_BURST = 0x40000000;
 
@@ -314,9 +330,10 @@ export interface DatagramSocket {
    * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one. Whatever a poll below
    * its limit leaves behind is announced by `onReadable`.
    *
+   * @param onRun is offered such datagrams first. A socket need not call it.
    * @returns number of bytes received.
    */
-  poll(handler: DatagramHandler, context: number, limit: number): number;
+  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number;
   /**
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *

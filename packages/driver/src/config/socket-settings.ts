@@ -56,8 +56,8 @@ export const socketSettings = settingsTable(
       min: 1,
       max: 16,
       doc:
-        'Maximum number of datagrams per receive call. The receiver repeats calls with this many datagrams, up to about 128 KiB per ' +
-        'duty cycle.',
+        'Maximum number of datagrams per receive call. The receiver repeats calls with this many datagrams, until a duty cycle has ' +
+        'taken the content of the receive buffer.',
     }),
     sendChannelEndpointSupplier: choice(['default', 'debug'], {
       property: 'aeron.SendChannelEndpoint.supplier',

@@ -183,6 +183,18 @@ export class DataPacketDispatcher {
     }
   }
 
+  /** Several datagrams as one packet. @returns false if they must come one by one. */
+  onRun(datagram: ReceivedDatagram): boolean {
+    const { buffer, offset } = datagram;
+    const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
+    const image = interest?.sessions.get(buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true))?.image;
+    if (image === undefined || !image.takesWhole(datagram)) {
+      return false;
+    }
+    image.insertPacket(datagram);
+    return true;
+  }
+
   /**
    * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in the reference, this
    * also applies to a SETUP of an existing image.

@@ -12,12 +12,16 @@
  * @hot
  */
 import {
-  alignFrame,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_FRAME_LENGTH_OFFSET,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
   DATA_HEADER_TYPE_OFFSET,
+  DATA_HEADER_VERSION_OFFSET,
   FRAME_ALIGNMENT,
+  FRAME_PROTOCOL_VERSION,
   FrameType,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
@@ -59,7 +63,36 @@ export function packetCover(buffer: AtomicBuffer, offset: number, length: number
     ) {
       return INVALID_PACKET;
     }
-    covered += alignFrame(frameLength);
+    covered += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT; // `alignFrame`, without a call for each frame
   } while (covered < length);
   return covered === length || type === FrameType.PAD ? covered : INVALID_PACKET;
+}
+
+/**
+ * Whether datagrams that lie behind each other continue each other in one term of one stream. Then they can be
+ * validated and inserted as one packet.
+ *
+ * @param segmentLength of each datagram but the last.
+ */
+export function isOnePacket({ view }: AtomicBuffer, offset: number, length: number, segmentLength: number): boolean {
+  if (((length | segmentLength) & (FRAME_ALIGNMENT - 1)) !== 0) {
+    return false;
+  }
+  const sessionId = view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
+  const streamId = view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true);
+  const termId = view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true);
+  const termOffset = view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
+  for (let at = offset; at < offset + length; at += segmentLength) {
+    if (
+      view.getUint8(at + DATA_HEADER_VERSION_OFFSET) !== FRAME_PROTOCOL_VERSION ||
+      view.getUint16(at + DATA_HEADER_TYPE_OFFSET, true) !== FrameType.DATA ||
+      view.getInt32(at + DATA_HEADER_SESSION_ID_OFFSET, true) !== sessionId ||
+      view.getInt32(at + DATA_HEADER_STREAM_ID_OFFSET, true) !== streamId ||
+      view.getInt32(at + DATA_HEADER_TERM_ID_OFFSET, true) !== termId ||
+      view.getInt32(at + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + at - offset
+    ) {
+      return false;
+    }
+  }
+  return true;
 }

@@ -18,7 +18,14 @@ import {
   SetupFlyweight,
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
-import { type CycleTime, type DatagramHandler, type Job, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
+import {
+  type CycleTime,
+  type DatagramHandler,
+  type DatagramRunHandler,
+  type Job,
+  NS_PER_MS,
+  type SocketAddress,
+} from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import type { ImageRefusal } from '../shared/agent-commands.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
@@ -26,15 +33,13 @@ import { type EndpointLoss, NO_LOSS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
 import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
+import { isOnePacket } from './packet-validation.ts';
 import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTable } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
-/**
- * Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default
- * length.
- */
-const MAX_LENGTH_PER_POLL = 128 * 1024;
+/** A socket may deliver the content of its receive buffer in a pass, and at least about this many bytes. */
+const MIN_LENGTH_PER_POLL = 128 * 1024;
 
 /** One of the frames of `ControlFrames`. */
 export interface Frame {
@@ -91,11 +96,13 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       const transport = all[i];
       let length = 0;
       let isFull = transport?.isOpen === true;
+      // Linux reports twice the length that was set.
+      const maxLength = Math.max(MIN_LENGTH_PER_POLL, (transport?.socket.receiveBufferLength ?? 0) >> 1);
       // More datagrams are waiting while each call reaches its limit, and the next pass may come too late for the
       // receive buffer.
-      while (isFull && length < MAX_LENGTH_PER_POLL) {
+      while (isFull && length < maxLength) {
         const countBefore = this.#datagramCount;
-        length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit);
+        length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onRun);
         isFull = ((this.#datagramCount - countBefore) | 0) >= limit;
       }
       if (isFull || transport?.secureSocket?.hasBacklog === true) {
@@ -317,6 +324,29 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     } catch (error) {
       this.#dependencies.outbox.onError(error, true);
     }
+  };
+
+  /** Under load, up to 64 datagrams cross the receiver as one packet. Event log and loss generators need each one. */
+  readonly #onRun: DatagramRunHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
+    const datagram = this.#datagram;
+    try {
+      datagram.wrap(bytes, offset, length);
+      datagram.transportIndex = transportIndex;
+      datagram.sourceAddress = address;
+      datagram.sourcePort = port;
+      datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
+      const mayJoin = !this.#events.isOn.FRAME_IN && this.#loss.data === undefined;
+      if (
+        !(mayJoin && isOnePacket(datagram.buffer, offset, length, segmentLength) && this.dispatcher.onRun(datagram))
+      ) {
+        return false;
+      }
+      this.#noteActivity(datagram);
+    } catch (error) {
+      this.#dependencies.outbox.onError(error, true);
+    }
+    this.#datagramCount = (this.#datagramCount + 1) | 0;
+    return true;
   };
 
   #dispatch(datagram: ReceivedDatagram): void {

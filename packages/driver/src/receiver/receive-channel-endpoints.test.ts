@@ -199,10 +199,10 @@ describe('an endpoint', () => {
     expect(harness.image.hwmPosition.get()).toBe(512);
   });
 
-  it('receives at most about 128 KiB from a socket in one pass', () => {
+  it('receives at most about half of the reported receive buffer from a socket in one pass', () => {
     const harness = ReceiverHarness.connected({ config: { receiverIoVectorCapacity: 3 } });
     const taken: number[] = [];
-    for (let i = 0; i < 5; i++) {
+    for (let i = 0; i < 14; i++) {
       harness.peer.send(new Uint8Array(60_001)); // no frame: counted, and nothing else
     }
     harness.world.step(1 * MS);
@@ -210,7 +210,7 @@ describe('an endpoint', () => {
       harness.work();
       taken.push(harness.counter('INVALID_PACKETS'));
     }
-    expect(taken).toEqual([3, 5]);
+    expect(taken).toEqual([9, 14]);
   });
 
   it('uses a port of the configured range and releases it when closed', () => {

@@ -321,3 +321,34 @@ function withByte(bytes: Uint8Array, offset: number, value: number): Uint8Array 
   bytes[offset] = value;
   return bytes;
 }
+
+describe('datagrams that arrive joined', () => {
+  const frameAt = (index: number): Uint8Array => dataFrame(64 * index, payloadOf(32, index + 1));
+  const changed = (frame: Uint8Array, offset: number): Uint8Array => frame.with(offset, (frame[offset] as number) ^ 1);
+
+  /** Each inner list arrives at once. */
+  function outcomeOf(runLimit: number, bursts: readonly (readonly Uint8Array[])[]) {
+    const harness = ReceiverHarness.connected();
+    harness.world.network.runLimit = runLimit;
+    for (const burst of bursts) {
+      for (const frame of burst) {
+        harness.peer.send(frame);
+      }
+      harness.run(1 * MS);
+    }
+    const invalidCount = harness.counter('INVALID_PACKETS');
+    return { log: logBytes(harness.image, 0, 512), highest: harness.image.hwmPosition.get(), invalidCount };
+  }
+
+  it.each<[string, Uint8Array[][]]>([
+    ['in their order', [[0, 1, 2, 3].map(frameAt)]],
+    ['around a gap', [[0, 1, 3, 4].map(frameAt)]],
+    ['again, with a new one at the end', [[0, 1].map(frameAt), [0, 1, 2].map(frameAt)]],
+    ['with another version', [[frameAt(0), changed(frameAt(1), 4), frameAt(2)]]],
+    ['with another session', [[frameAt(0), changed(frameAt(1), 12), frameAt(2)]]],
+    ['with another stream', [[frameAt(0), changed(frameAt(1), 16), frameAt(2)]]],
+    ['with a wrong length', [[frameAt(0), changed(frameAt(1), 1), frameAt(2)]]],
+  ])('have the effect of single ones: %s', (_, bursts) => {
+    expect(outcomeOf(8, bursts)).toEqual(outcomeOf(1, bursts));
+  });
+});

@@ -60,6 +60,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #termLength: number;
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
+  readonly #highest = new Int64Cell();
   /** The last seen end of the quota. */
   readonly #quotaEnd = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
@@ -216,6 +217,25 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
       this.job.wake();
     }
+  }
+
+  /**
+   * Whether a packet that consists of several datagrams has the same effect as they have one by one. That is so if all
+   * its frames are valid, fit the window, and begin at the highest position, behind which the term is empty.
+   */
+  takesWhole({ buffer, offset, length }: ReceivedDatagram): boolean {
+    const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
+    const position = termCount * this.#termLength + buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
+    this.#dependencies.hwmPosition.getInto(this.#highest);
+    if (position + length > this.#quotaEnd.value) {
+      this.#readQuota();
+    }
+    return (
+      position === this.#highest.value &&
+      position + length <= Math.min(this.feedback.overRunThreshold, this.#quotaEnd.value) &&
+      this.#timestamp === undefined &&
+      packetCover(buffer, offset, length, this.#termLength) === length
+    );
   }
 
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {

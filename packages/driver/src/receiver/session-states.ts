@@ -55,6 +55,8 @@ export interface DispatchedImage<Datagram> {
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
   insertPacket(datagram: Datagram): void;
+  /** Whether `insertPacket` may get these datagrams as one. */
+  takesWhole(datagram: Datagram): boolean;
   /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
-import type { DatagramHandler, DatagramOptions, DatagramSocket, SocketAddress } from '../ports.ts';
+import type { DatagramHandler, DatagramOptions, DatagramRunHandler, DatagramSocket, SocketAddress } from '../ports.ts';
 import { sendEach } from '../send-each.ts';
 import { copyOf } from './memory.ts';
 import { isLoopback, isMulticast, isWildcard } from './network-model.ts';
@@ -98,10 +98,16 @@ export class SimulatedSocket implements DatagramSocket {
     this.state = 'open';
   }
 
-  poll(handler: DatagramHandler, context: number, limit: number): number {
+  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number {
     let bytesReceived = 0;
     // A simulated attacker answers at once, so datagrams can arrive during the poll.
     for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
+      const runLength =
+        onRun !== undefined && this.runLimit > 1 && this.options.isBulkReceiver ? this.#offerRun(onRun, context) : 0;
+      if (runLength > 0) {
+        bytesReceived += runLength;
+        continue;
+      }
       const { content, sourceAddress, sourcePort } = this.#waiting.shift() as Received;
       this.#waitingLength -= content.length;
       bytesReceived += content.length;
@@ -167,6 +173,30 @@ export class SimulatedSocket implements DatagramSocket {
   /** No socket is bound to the target. Only a connected socket notices it, at its next send. */
   onRefused(address: string, port: number): void {
     this.#isRefused ||= this.peer?.address === address && this.peer.port === port;
+  }
+
+  /** A network with runs also joins datagrams, as the kernel does. @returns the bytes that the handler has taken. */
+  #offerRun(onRun: DatagramRunHandler, context: number): number {
+    const { content: first, sourceAddress, sourcePort } = this.#waiting[0] as Received;
+    let count = 0;
+    let length = 0;
+    for (const { content, ...source } of this.#waiting.slice(0, this.runLimit)) {
+      const isAlike = source.sourceAddress === sourceAddress && source.sourcePort === sourcePort;
+      const fits =
+        content.length > 0 && content.length <= first.length && length + content.length <= receiveBuffer.length;
+      if (!(isAlike && fits && length === count * first.length)) {
+        break;
+      }
+      receiveBuffer.set(content, length);
+      length += content.length;
+      count++;
+    }
+    if (count < 2 || !onRun(receiveBuffer, 0, length, sourceAddress, sourcePort, context, first.length)) {
+      return 0;
+    }
+    this.#waiting.splice(0, count);
+    this.#waitingLength -= length;
+    return length;
   }
 
   #addressProblem(address: string): string | undefined {

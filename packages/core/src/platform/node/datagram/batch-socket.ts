@@ -10,6 +10,7 @@ import * as os from 'node:os';
 import {
   type DatagramHandler,
   type DatagramOptions,
+  type DatagramRunHandler,
   type DatagramSocket,
   type SocketAddress,
   UNBOUNDED_BURST,
@@ -90,7 +91,7 @@ export class BatchSocket implements DatagramSocket {
     return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : BURST_LENGTH;
   }
 
-  poll(handler: DatagramHandler, context: number, limit: number): number {
+  poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number {
     if (this.state !== 'open') {
       return 0;
     }
@@ -101,7 +102,7 @@ export class BatchSocket implements DatagramSocket {
     }
     const count = receiveBatch.receive(this.#descriptor, limit);
     this.#hasBacklog = count >= limit;
-    return count > 0 ? receiveBatch.deliver(count, handler, context) : this.#onNothingReceived(count);
+    return count > 0 ? receiveBatch.deliver(count, handler, context, onRun) : this.#onNothingReceived(count);
   }
 
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number {

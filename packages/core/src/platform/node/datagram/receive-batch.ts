@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import type { DatagramHandler } from '../../ports.ts';
+import type { DatagramHandler, DatagramRunHandler } from '../../ports.ts';
 import type { NativeSockets } from '../native/native-sockets.ts';
 import {
   ControlMessage,
@@ -79,7 +79,7 @@ export class ReceiveBatch {
   }
 
   /** Delivers the messages of the last `receive`. @returns number of bytes. */
-  deliver(count: number, handler: DatagramHandler, context: number): number {
+  deliver(count: number, handler: DatagramHandler, context: number, onRun: DatagramRunHandler | undefined): number {
     let bytesReceived = 0;
     for (let i = 0; i < count; i++) {
       const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED, true);
@@ -91,7 +91,7 @@ export class ReceiveBatch {
       bytesReceived += length;
       if (segmentLength <= 0 || segmentLength >= length) {
         handler(this.#content, start, length, address, port, context);
-      } else {
+      } else if (onRun?.(this.#content, start, length, address, port, context, segmentLength) !== true) {
         for (let at = 0; at < length; at += segmentLength) {
           handler(this.#content, start + at, min(segmentLength, length - at), address, port, context);
         }
