@@ -29,6 +29,7 @@ import { directorySettings } from '../config/directory-settings.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, withDefaults, withNodeDefaults } from './node-defaults.ts';
 import { startServiceThread } from './service-thread.ts';
+import { socketDefaults } from './socket-defaults.ts';
 import { closeInReverse, endingOnlyByFailure, type Part, startParts, startRestartable } from './start-parts.ts';
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
@@ -154,10 +155,13 @@ class NodeLauncher {
   }
 
   async #startDriver(): Promise<Part> {
+    const { properties, environment } = this.#sources;
+    const sockets = await socketDefaults(this.#platform, [properties, environment]);
+    const options = { ...this.#common, ...withDefaults(this.#sources, sockets) };
     if (!this.#invokesDriver) {
-      return MediaDriver.launch(this.#common);
+      return MediaDriver.launch(options);
     }
-    const driver = await MediaDriver.launch({ ...this.#common, platform: this.#platform });
+    const driver = await MediaDriver.launch({ ...options, platform: this.#platform });
     this.#agent.add('driver', driver.invoker);
     return driver;
   }

@@ -14,6 +14,7 @@ import { formatIngressEndpoints } from '../config/cluster-members.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/open-client.ts';
 import { typedTermDefaults } from './node-defaults.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
+import { socketDefaults } from './socket-defaults.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
 const BATCH_LENGTH = 64 * 1024;
@@ -144,8 +145,11 @@ function printNotice(stream: 'stdout' | 'stderr', text: string): void {
   }
 }
 
-function launchDriver({ securityKeyFile, securityPeersFile, properties, errorHandler }: ConnectOptions) {
-  const { host, files } = nodePlatform();
+async function launchDriver(options: ConnectOptions) {
+  const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
+  const platform = nodePlatform();
+  const { host, files } = platform;
+  const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
   // Not the directory that AERON_DIR names: another driver may use that.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
@@ -154,7 +158,12 @@ function launchDriver({ securityKeyFile, securityPeersFile, properties, errorHan
     notice: printNotice,
     ...(securityKeyFile !== undefined && { securityKeyFile }),
     ...(securityPeersFile !== undefined && { securityPeersFile }),
-    properties: { 'aeron.dir.delete.on.shutdown': 'true', 'aeron.term.buffer.length': termLength, ...properties },
+    properties: {
+      'aeron.dir.delete.on.shutdown': 'true',
+      'aeron.term.buffer.length': termLength,
+      ...sockets,
+      ...properties,
+    },
     ...(errorHandler && { errorHandler }),
   });
 }

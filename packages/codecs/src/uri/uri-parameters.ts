@@ -169,7 +169,7 @@ export const URI_PARAMETERS = {
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Bytes that have arrived, and may wait for the subscribers without taking from the receiver window. With the window, at most half a term. Only for the static window. The reference ignores it. A cluster sets it for its log.',
+    doc: 'Bytes by which the receiver window may grow: for data that has arrived and waits for the subscribers, and for data on a long path. With the window, at most half a term. Only for the static window. The reference ignores it. A cluster sets it for its log.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',

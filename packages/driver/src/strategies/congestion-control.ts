@@ -73,9 +73,23 @@ export class StaticWindowCongestionControl implements CongestionControl {
 /** The window moves in steps of this share of itself, as the position of a status message does. */
 const STEPS_PER_WINDOW = 4;
 
+/** The rate is measured over this many round trips, and at least for this time. */
+const ROUND_TRIPS_PER_PERIOD = 2;
+const MIN_PERIOD_NS = 10_000_000;
+/** A flowing stream has its round trip measured this often. */
+const RTT_INTERVAL_NS = 50_000_000;
+/** A round trip that was measured this long ago gives way to a longer one, because the route may have changed. */
+const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
+/** The window must exceed what the path has carried, or the rate could never grow. */
+const PATH_GAIN = 2;
+/** After a loss, the share of the path may grow by this part of the initial window in each period. */
+const RECOVERY_STEPS_PER_WINDOW = 16;
+
 /**
- * A constant window for data on its way, behind a backlog of data that has arrived and is unread. The socket buffer
- * needs room only for the first. See ADR 245.
+ * The window of a cluster's log. It has three parts, and the socket buffer needs room only for the first. See ADR 245
+ * and ADR 266.
+ *
+ *     initial window + what is on the path (rate times round trip) + backlog (what has arrived and is unread)
  */
 export class BacklogCongestionControl implements CongestionControl {
   readonly name = 'backlog';
@@ -83,27 +97,67 @@ export class BacklogCongestionControl implements CongestionControl {
   readonly maxWindowLength: number;
   windowLength: number;
   readonly #stepLength: number;
+  #pathLength = 0;
+  /** A loss may mean that a burst has overflowed the socket buffer, so it lowers this bound of `#pathLength`. */
+  #maxPathLength: number;
+  /** The shortest recent round trip. Longer ones include the time in queues, which needs no window. */
+  #rttNs = 0;
+  #rttEndNs = 0;
+  #nextRttNs = 0;
+  #periodStartNs = Number.NEGATIVE_INFINITY;
+  #periodStartPosition = 0;
+  #hasLost = false;
+  /** Whether the last period has carried more than half of the initial window. */
+  #isFlowing = false;
 
   constructor(windowLength: number, maxWindowLength: number) {
     this.initialWindowLength = windowLength;
     this.maxWindowLength = maxWindowLength;
     this.windowLength = windowLength;
     this.#stepLength = Math.ceil(windowLength / STEPS_PER_WINDOW);
+    this.#maxPathLength = maxWindowLength;
   }
 
-  onTrackRebuild({ consumptionPosition, rebuildPosition }: RebuildProgress): boolean {
+  onTrackRebuild({ consumptionPosition, rebuildPosition, hasFoundLoss }: RebuildProgress, nowNs: number): boolean {
+    this.#hasLost ||= hasFoundLoss;
+    if (nowNs - this.#periodStartNs >= Math.max(MIN_PERIOD_NS, ROUND_TRIPS_PER_PERIOD * this.#rttNs)) {
+      this.#endPeriod(rebuildPosition, nowNs);
+    }
     const unreadLength = Math.min(Math.max(rebuildPosition - consumptionPosition, 0), this.maxWindowLength) | 0;
-    const backlogLength = unreadLength - (unreadLength % this.#stepLength);
-    this.windowLength = Math.min(this.initialWindowLength + backlogLength, this.maxWindowLength);
+    const extraLength = unreadLength + this.#pathLength;
+    const steppedLength = extraLength - (extraLength % this.#stepLength);
+    this.windowLength = Math.min(this.initialWindowLength + steppedLength, this.maxWindowLength);
     return false;
   }
 
-  shouldMeasureRtt(): boolean {
-    return false;
+  shouldMeasureRtt(nowNs: number): boolean {
+    const isDue = this.#isFlowing && nowNs >= this.#nextRttNs;
+    if (isDue) {
+      this.#nextRttNs = nowNs + RTT_INTERVAL_NS;
+    }
+    return isDue;
   }
 
-  onRttMeasurement(): void {
-    // The window does not depend on it.
+  onRttMeasurement(rttNs: number, nowNs: number): void {
+    if (rttNs <= this.#rttNs || nowNs >= this.#rttEndNs) {
+      this.#rttNs = rttNs;
+      this.#rttEndNs = nowNs + RTT_LIFETIME_NS;
+    }
+  }
+
+  #endPeriod(position: number, nowNs: number): void {
+    const { initialWindowLength, maxWindowLength } = this;
+    const bytesPerNs = (position - this.#periodStartPosition) / (nowNs - this.#periodStartNs);
+    this.#isFlowing = bytesPerNs > 0 && position - this.#periodStartPosition > initialWindowLength / 2;
+    this.#maxPathLength = this.#hasLost
+      ? this.#pathLength >> 1
+      : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
+    // It shrinks slowly, because a short pause of the sender says nothing about the path.
+    const wantedLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
+    this.#pathLength = Math.min(wantedLength, this.#maxPathLength) | 0;
+    this.#hasLost = false;
+    this.#periodStartNs = nowNs;
+    this.#periodStartPosition = position;
   }
 }
 
