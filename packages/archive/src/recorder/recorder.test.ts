@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the recorder does about the disk: syncs, space, deleted files, errors. */
+import { LogBuffers } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { type StageOptions, StorageStage, type TestRecording } from '../testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH, type TestStream } from '../testing/test-stream.ts';
@@ -70,6 +72,24 @@ const ofType = (stage: StorageStage, type: RecorderReply['type']) =>
   stage.recorderReplies.filter((reply) => reply.type === type);
 
 describe('background syncs', () => {
+  it('wait a moment for the end of a message, but not for ever', () => {
+    const stage = startStage({ fileSyncLevel: 1 });
+    const stream = newStream(stage);
+    const counter = stage.record(stream, RECORDING);
+    const last = stream.offer(4000).at(-1) as SentFrame;
+    const term = LogBuffers.map(platform.mapper, stream.logFile, 'read-write').terms[0] as AtomicBuffer;
+    const lastOffset = stream.position - (last.length + (-last.length & 31));
+    const lastLength = term.getInt32(lastOffset);
+    term.putInt32(lastOffset, 0);
+    wait(stage, 4);
+    expect(stage.valueOf(counter)).toBe(0);
+    wait(stage, 6);
+    expect(stage.valueOf(counter)).toBe(lastOffset);
+    term.putInt32(lastOffset, lastLength);
+    wait(stage, 3);
+    expect(stage.valueOf(counter)).toBe(stream.position);
+  });
+
   it('say how far a recording is durable, segment by segment', () => {
     const stage = startStage({ fileSyncIntervalNs: 50 * NS_PER_MS });
     const stream = newStream(stage);

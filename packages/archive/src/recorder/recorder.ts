@@ -141,6 +141,9 @@ export class Recorder implements Agent {
     for (const session of this.#sessions) {
       this.#end(session);
     }
+    for (const { sync } of this.#recordings.values()) {
+      this.#attempt(() => sync.close());
+    }
   }
 
   get #sessions(): RecordingSession[] {
@@ -223,6 +226,7 @@ export class Recorder implements Agent {
       recording.isOver = true;
       this.#recordings.delete(recording.sync.recording.recordingId);
       recording.job.close();
+      this.#attempt(() => recording.sync.close());
     }
   }
 

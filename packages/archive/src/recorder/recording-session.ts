@@ -10,7 +10,10 @@ import {
   computeTermOffsetFromPosition,
   consumedStepLength,
   DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_END_FLAG,
+  DATA_HEADER_FLAGS_OFFSET,
   endOfStreamPosition,
+  FRAME_ALIGNMENT,
   indexByPosition,
   isPaddingFrame,
   LogBuffers,
@@ -42,7 +45,7 @@ import { type RecordingGeometry, segmentBasePosition } from '../storage/segment-
 import { clearTail, copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { NextSegment } from './next-segment.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
-import type { RecordingSync } from './recording-sync.ts';
+import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
@@ -113,6 +116,7 @@ export class RecordingSession {
     this.#consumed = logWaitQueue(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);
     this.#job = job;
+    sync.segment = this.writer;
     this.#data = job.watch(logWaitQueue(wakeFile, metadata, 'data'));
   }
 
@@ -153,6 +157,9 @@ export class RecordingSession {
     writer.append(termBuffer, offset, length);
     const endNs = clock.nanoTime();
     this.sync.writtenPosition = writer.position;
+    this.sync.fragmentsPosition = hasMessageEnd(termBuffer, offset, length)
+      ? Number.POSITIVE_INFINITY
+      : Math.min(this.sync.fragmentsPosition, position);
     this.publishPosition(endNs);
     this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
     if ((offset ^ (offset + length)) >= this.#stepLength) {
@@ -191,10 +198,23 @@ export class RecordingSession {
   }
 
   close(): void {
+    this.sync.segment = this.sync.segment === this.writer ? undefined : this.sync.segment;
     this.#data.close();
     this.#log.close();
     this.writer.close(); // last, because it throws if the disk fails
   }
+}
+
+/** @param length of whole frames. */
+function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): boolean {
+  for (let at = offset; at >= offset && at < offset + length; ) {
+    if ((view.getUint8(at + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
+      return true;
+    }
+    // The publisher could have changed the length since the scan.
+    at += Math.max((view.getInt32(at, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT, FRAME_ALIGNMENT);
+  }
+  return false;
 }
 
 function checkSegmentLength(segmentFileLength: number, termBufferLength: number): void {
@@ -222,14 +242,14 @@ export interface SegmentDependencies {
   readonly copyBuffer: () => AtomicBuffer;
 }
 
-class SegmentWriter {
+class SegmentWriter implements OpenSegment {
   /** The end position of the last frame that was written. */
   position: number;
+  file: OpenFile;
+  basePosition: number;
   readonly #dependencies: SegmentDependencies;
   readonly #recording: RecordingGeometry;
   readonly #epoch: number | undefined;
-  #file: OpenFile;
-  #basePosition: number;
   #next: NextSegment | undefined;
 
   /**
@@ -244,8 +264,8 @@ class SegmentWriter {
     this.#dependencies = dependencies;
     this.#recording = recording;
     this.position = position;
-    this.#basePosition = segmentBasePosition(recording, position);
-    this.#file = this.#openFirst();
+    this.basePosition = segmentBasePosition(recording, position);
+    this.file = this.#openFirst();
   }
 
   /** Whether the disk has no room for the next segment. */
@@ -256,10 +276,10 @@ class SegmentWriter {
   /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */
   append(termBuffer: AtomicBuffer, offset: number, length: number): void {
     const { segmentFileLength } = this.#recording;
-    if (this.position - this.#basePosition === segmentFileLength) {
+    if (this.position - this.basePosition === segmentFileLength) {
       this.#rollOver();
     }
-    const segmentOffset = this.position - this.#basePosition;
+    const segmentOffset = this.position - this.basePosition;
     this.#write(segmentOffset, termBuffer, offset, length);
     this.position += length;
     const secondHalfLength = segmentOffset + length - segmentFileLength / 2;
@@ -282,13 +302,13 @@ class SegmentWriter {
    * @returns its path in that case.
    */
   restoreDeletedSegment(): string | undefined {
-    if (this.#file.linkCount() > 0) {
+    if (this.file.linkCount() > 0) {
       return undefined;
     }
-    this.#dependencies.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
-    const file = this.#create(this.#basePosition);
+    this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition); // another file may have its name
+    const file = this.#create(this.basePosition);
     try {
-      copyRange(this.#file, file, 0, this.position - this.#basePosition);
+      copyRange(this.file, file, 0, this.position - this.basePosition);
       file.syncData();
       this.#dependencies.files.syncDirectory(this.#dependencies.store.directory);
     } catch (error) {
@@ -296,13 +316,13 @@ class SegmentWriter {
       this.#dependencies.files.deleteFile(file.path); // or the next attempt would find it
       throw error;
     }
-    this.#file.close();
-    this.#file = file;
+    this.file.close();
+    this.file = file;
     return file.path;
   }
 
   close(): void {
-    this.#file.close();
+    this.file.close();
     this.#next?.discard();
   }
 
@@ -311,7 +331,7 @@ class SegmentWriter {
     const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : blockLength;
     const checksum = isPadding ? undefined : this.#dependencies.checksum;
     if (checksum === undefined && this.#epoch === undefined) {
-      this.#file.write(segmentOffset, termBuffer.bytes, offset, length);
+      this.file.write(segmentOffset, termBuffer.bytes, offset, length);
       return;
     }
     const buffer = this.#dependencies.copyBuffer();
@@ -321,38 +341,38 @@ class SegmentWriter {
     } else if (this.#epoch !== undefined) {
       putFrameChecksums(buffer, length, this.#epoch);
     }
-    this.#file.write(segmentOffset, buffer.bytes, 0, length);
+    this.file.write(segmentOffset, buffer.bytes, 0, length);
   }
 
   #prepareNext(length: number): void {
     const { files, clock } = this.#dependencies;
-    this.#next ??= new NextSegment(files, clock, this.#pathOf(this.#basePosition + this.#recording.segmentFileLength));
+    this.#next ??= new NextSegment(files, clock, this.#pathOf(this.basePosition + this.#recording.segmentFileLength));
     this.#next.reserve(length, this.#recording.segmentFileLength);
   }
 
   #rollOver(): void {
-    const basePosition = this.#basePosition + this.#recording.segmentFileLength;
+    const basePosition = this.basePosition + this.#recording.segmentFileLength;
     if (this.#next?.isDeleted) {
       this.#next.discard();
       this.#next = undefined;
     }
     const file = this.#next?.take(this.#recording.segmentFileLength) ?? this.#create(basePosition);
     this.#next = undefined;
-    this.#file.close();
-    this.#file = file;
-    this.#basePosition = basePosition;
+    this.file.close();
+    this.file = file;
+    this.basePosition = basePosition;
   }
 
   #openFirst(): OpenFile {
     const { files } = this.#dependencies;
-    const path = this.#pathOf(this.#basePosition);
-    const offset = this.position - this.#basePosition;
+    const path = this.#pathOf(this.basePosition);
+    const offset = this.position - this.basePosition;
     const isNew = this.position === this.#recording.startPosition;
     if (files.kind(path) === 'none') {
       if (!isNew && offset > 0) {
         throw new AeronError('FILE_ACCESS', `segment file to extend is missing: path=${path}`);
       }
-      return this.#create(this.#basePosition);
+      return this.#create(this.basePosition);
     }
     const file = files.open(path, 'read-write');
     if (isNew && hasFrame(file, offset)) {

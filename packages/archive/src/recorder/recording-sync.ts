@@ -13,7 +13,7 @@
  *   on the disk          written               on the disk          written
  * ```
  */
-import { assert, type FileSync, type OpenFile, startFileSync, withOpenFile } from '@aeron/core/internal';
+import { assert, type FileSync, type OpenFile, startFileSync } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
@@ -25,11 +25,20 @@ const CHECKPOINT_INTERVAL_NS = 50_000_000;
 /** The time from the write of a confirmation to its sync. One sync covers all commits of that time. */
 const CONFIRMATION_DELAY_NS = 100_000_000;
 
+/** Fragments that complete no message wait this long for the rest, before they get a sync of their own. */
+const FRAGMENT_DELAY_NS = 5_000_000;
+
 const sector = new Uint8Array(SECTOR_LENGTH);
 
 export interface SyncDependencies {
   readonly store: SegmentStore;
   readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncLength'>;
+}
+
+/** The segment that is being written. */
+export interface OpenSegment {
+  readonly file: OpenFile;
+  readonly basePosition: number;
 }
 
 export class RecordingSync {
@@ -42,7 +51,13 @@ export class RecordingSync {
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
   isStopped = true;
+  /** While a session records: its open file, so that a sync opens none. */
+  segment: OpenSegment | undefined;
+  /** No message ends between this position and the written one, so nobody waits for a sync of those bytes. */
+  fragmentsPosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
+  /** Open from a confirmation until its sync. */
+  #commitFile: OpenFile | undefined;
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
   /** The highest position that the commit file may have. */
@@ -107,8 +122,10 @@ export class RecordingSync {
       this.#confirmationDueNs = Number.POSITIVE_INFINITY;
       this.#notedPosition = this.#confirmationEnd = this.#awaitedEnd = 0;
       this.#syncEnd = this.#target = this.#namedEnd = 0;
+      this.close();
     }
     this.recording = recording;
+    this.fragmentsPosition = Number.POSITIVE_INFINITY;
     this.writtenPosition = Math.max(this.writtenPosition, position);
   }
 
@@ -175,16 +192,27 @@ export class RecordingSync {
     }
   }
 
+  /** Closes the commit file. The next confirmation opens it again. */
+  close(): void {
+    const file = this.#commitFile;
+    this.#commitFile = undefined;
+    file?.close();
+  }
+
   #scheduleNext(nowNs: number): void {
     this.#nextStartNs = nowNs + (this.#dependencies.config.fileSyncIntervalNs || Number.POSITIVE_INFINITY);
   }
 
   #isDue(nowNs: number): boolean {
-    const length = this.writtenPosition - Math.max(this.#syncedPosition, this.#target);
+    const position = Math.max(this.#syncedPosition, this.#target);
+    const length = this.writtenPosition - position;
     const { fileSyncLength = Number.MAX_VALUE } = this.#dependencies.config;
-    if (length > 0 && (this.#syncLevel > 0 || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
-      this.request();
+    const isAwaited = this.#syncLevel > 0 && this.fragmentsPosition > position;
+    if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
+      this.#target = this.writtenPosition;
       this.#scheduleNext(nowNs);
+    } else if (length > 0 && this.#syncLevel > 0) {
+      this.#nextStartNs = Math.min(this.#nextStartNs, nowNs + FRAGMENT_DELAY_NS);
     }
     return this.#syncedPosition < this.#target;
   }
@@ -196,7 +224,10 @@ export class RecordingSync {
     this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
     let sync: FileSync;
     try {
-      sync = startFileSync(store.files, store.pathOf(recordingId, basePosition), this.#syncLevel > 1);
+      sync =
+        this.segment?.basePosition === basePosition
+          ? this.segment.file.startSync(this.#syncLevel > 1)
+          : startFileSync(store.files, store.pathOf(recordingId, basePosition), this.#syncLevel > 1);
     } catch (error) {
       return this.#skipMissingSegment(error);
     }
@@ -205,12 +236,8 @@ export class RecordingSync {
   }
 
   #skipMissingSegment(error: unknown): number {
-    const isCurrent = !this.isStopped && this.#syncEnd === this.writtenPosition;
-    if ((error as { readonly code?: unknown }).code !== 'ENOENT' || (this.#syncLevel > 0 && !isCurrent)) {
+    if ((error as { readonly code?: unknown }).code !== 'ENOENT' || this.#syncLevel > 0) {
       throw error;
-    }
-    if (isCurrent) {
-      return 0; // the recorder is about to restore it
     }
     this.#syncedPosition = this.#syncEnd; // purged before it was synced
     return 1;
@@ -258,18 +285,26 @@ export class RecordingSync {
     return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
   }
 
-  /** Writes the confirmation of a protected recording. It opens the file each time, in case it was replaced. */
+  /** Writes the confirmation of a protected recording. Each sync opens the file anew, in case it was replaced. */
   #note<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
     const protection = this.#protection;
     if (protection === undefined) {
       return undefined;
     }
     const { files, directory } = this.#dependencies.store;
-    return withOpenFile(files, commitFilePath(directory, this.recording.recordingId), 'open-or-create', (file) => {
+    if (sync !== undefined) {
+      this.close();
+    }
+    this.#commitFile ??= files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
+    try {
       this.#notedPosition = Math.max(this.#notedPosition, position); // before the write, which may fail halfway
-      file.write(0, putConfirmation(sector, { ...protection, position }), 0, SECTOR_LENGTH);
-      return sync?.(file);
-    });
+      this.#commitFile.write(0, putConfirmation(sector, { ...protection, position }), 0, SECTOR_LENGTH);
+      return sync?.(this.#commitFile);
+    } finally {
+      if (sync !== undefined) {
+        this.close();
+      }
+    }
   }
 
   #checkpoint(nowNs: number): void {
