@@ -23,10 +23,10 @@ import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
-import { limitHeapGrowth } from '../launcher/heap-growth.ts';
 import { answerNodeProbes } from '../launcher/node-health.ts';
 import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
+import { limitHeapGrowth, optimiseEarly } from '../launcher/v8-options.ts';
 import { consoleText } from '../protocol/console-text.ts';
 
 const settings = settingsTable({
@@ -125,6 +125,7 @@ async function runNode({
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
   }
   limitHeapGrowth();
+  optimiseEarly();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },

@@ -20,13 +20,13 @@ import type { ServiceClient } from '../typed/open-client.ts';
 import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
-import { limitHeapGrowth } from './heap-growth.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults, withNodeDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
 import { nodeSettings } from './node-settings.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
+import { limitHeapGrowth } from './v8-options.ts';
 
 const DEFAULTS = {
   ...SNAPSHOT_DEFAULTS,

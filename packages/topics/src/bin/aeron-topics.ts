@@ -3,7 +3,7 @@
 /** The program aeron-topics: a member of a topic server, or a client of one. Those commands are in tool/commands.ts. */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { clusterToolProgram, servedMemberSettings } from '@aeron/cluster/internal';
+import { clusterToolProgram, optimiseEarly, servedMemberSettings } from '@aeron/cluster/internal';
 import { CallError } from '@aeron/cluster/typed';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
@@ -106,6 +106,7 @@ function asUsageError(error: unknown): never {
 async function runServer({ signal, sources }: Call, settings: ToolSettings): Promise<undefined> {
   const { self, peers, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
   const options = { self, peers, directory, join, health, securityKeyFile, securityPeersFile };
+  optimiseEarly();
   const member = await serve({ ...options, standby: standby || undefined, properties: sources.properties });
   console.log(`member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}`);
   await Promise.race([member.closed, signal.aborted || once(signal, 'abort')]);

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of V8 that a member sets: for its memory (ADR 197), and for a short warm-up (ADR 267). */
+import v8 from 'node:v8';
+
+/** A small heap that may grow only a little is collected so often that it costs a tenth of the rate. */
+const SMALL_GROWTH_PERCENT = 200;
+const LARGE_GROWTH_PERCENT = 30;
+const LARGE_RESIDENT_LENGTH = 256 * 1024 ** 2;
+const CHECK_INTERVAL_MS = 1000;
+
+/**
+ * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
+ * inlining, each compilation is short. They are listed by the major version of Node, because V8 renames them.
+ * Later versions have a quick compiler of their own.
+ */
+const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
+  20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size=30'],
+  22: ['--invocation-count-for-turbofan=400', '--max-inlined-bytecode-size=30'],
+};
+
+let isLimited = false;
+
+/**
+ * Tells V8 how far a heap may grow between two full collections; its own choice is up to 300 percent. That applies to
+ * all threads of the process, so the size of the process decides.
+ */
+export function limitHeapGrowth(): void {
+  if (isLimited || !isFree('--heap-growing-percent')) {
+    return;
+  }
+  isLimited = true;
+  v8.setFlagsFromString(`--heap-growing-percent=${SMALL_GROWTH_PERCENT}`);
+  const timer = setInterval(() => {
+    if (process.memoryUsage.rss() >= LARGE_RESIDENT_LENGTH) {
+      v8.setFlagsFromString(`--heap-growing-percent=${LARGE_GROWTH_PERCENT}`);
+      clearInterval(timer);
+    }
+  }, CHECK_INTERVAL_MS).unref();
+}
+
+/** Only for a program that owns its process, because it changes how all code of the process is compiled. */
+export function optimiseEarly(): void {
+  const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];
+  for (const option of options.filter(isFree)) {
+    v8.setFlagsFromString(option);
+  }
+}
+
+/** Whether this is Node, and it was started without the option. */
+function isFree(option: string): boolean {
+  const nameOf = (text: string): string | undefined => text.replaceAll('_', '-').split('=')[0];
+  const isNode = !('deno' in process.versions || 'bun' in process.versions);
+  return isNode && !process.execArgv.some((given) => nameOf(given) === nameOf(option));
+}
