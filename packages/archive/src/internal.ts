@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
-export { createChecksum } from './checksum/checksum.ts';
+export { continueCrc32, createChecksum } from './checksum/checksum.ts';
 export { findOwnAddress } from './client/control/own-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
 export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/recording/integrity.ts';

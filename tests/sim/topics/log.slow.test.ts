@@ -300,3 +300,25 @@ it('a publish waits for as long as its timeout says, also beside those with the 
     cluster.nodes.forEach((node) => void node.start());
     expect(await Promise.all(outcomes)).toEqual(range(24).map((n) => (n % 2 === 0 ? 'stored' : 'TIMEOUT')));
   }));
+
+it.each([
+  ['64k', 6],
+  ['1m', 16],
+])('fills a batch up to what a log with terms of %s takes', (termLength, batchCount) =>
+  run(
+    async ({ connect, reports }) => {
+      const client = await connect({ ingressChannel: 'aeron:udp?term-length=1m' });
+      const topic = await client.topic('long');
+      await Promise.all(range(48).map(() => topic.publish(new Uint8Array(1016))));
+      // The messages of a batch share the fingerprint in their checkpoints.
+      const counts = new Map<string | undefined, number>();
+      for await (const { checkpoint } of topic.read({ end: 'now' })) {
+        const fingerprint = checkpoint.split('-')[1];
+        counts.set(fingerprint, (counts.get(fingerprint) ?? 0) + 1);
+      }
+      expect(Math.max(...counts.values())).toBe(batchCount);
+      expect(reports).toEqual([]);
+    },
+    { nodes: 1, properties: { 'aeron.cluster.log.channel': `aeron:udp?term-length=${termLength}` } },
+  ),
+);

@@ -7,17 +7,19 @@
  * The reference has a different checksum, which covers only the payload: see payload-checksums.ts.
  */
 import {
-  alignFrame,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_SESSION_ID_OFFSET,
   DATA_HEADER_STREAM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
+  DATA_HEADER_TYPE_OFFSET,
   DATA_HEADER_VERSION_OFFSET,
-  isPaddingFrame,
+  FRAME_ALIGNMENT,
+  PADDING_FRAME_TYPE,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c } from './checksum.ts';
 
+const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The factors are odd, so that every change of one word changes the checksum. */
 const LENGTH_FACTOR = 0x85ebca6b;
 const TYPE_FACTOR = 0xc2b2ae35;
@@ -30,8 +32,8 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
   const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
     const frameLength = block.view.getInt32(offset, true);
-    block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt);
-    offset += alignFrame(frameLength);
+    block.view.setInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt, true);
+    offset += (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
   }
 }
 
@@ -45,7 +47,8 @@ export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: 
 }
 
 function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): number {
-  const storedLength = isPaddingFrame(buffer, offset) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+  const isPadding = buffer.view.getUint16(offset + DATA_HEADER_TYPE_OFFSET, true) === PADDING_FRAME_TYPE;
+  const storedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : (frameLength + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
   return (
     Math.imul(frameLength, LENGTH_FACTOR) ^
     Math.imul(buffer.view.getInt32(offset + DATA_HEADER_VERSION_OFFSET, true), TYPE_FACTOR) ^

@@ -151,7 +151,7 @@ export class PeerReader {
     let count = 0;
     for (let i = 0; i < images.length && count < fragmentLimit; i++) {
       const index = start + i < images.length ? start + i : start + i - images.length;
-      const imageCount = (images[index] as Image).controlledPoll(onFragment, fragmentLimit - count);
+      const imageCount = (images[index] as Image).pollRuns(onFragment, fragmentLimit - count);
       if (count === 0 && imageCount > 0) {
         peer.nextIndex = index + 1;
       }
@@ -242,7 +242,7 @@ class PeerAssembler {
     this.#onError = onError;
   }
 
-  /** Pass this function to `controlledPoll`. */
+  /** Pass this function to `pollRuns`. */
   readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) => {
     if (this.#broken.size > 0 && this.#broken.has(header.context as Image)) {
       return ControlledAction.CONTINUE;

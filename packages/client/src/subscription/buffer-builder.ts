@@ -85,6 +85,16 @@ export class BufferBuilder {
 
   /** @throws AeronError INSUFFICIENT_CAPACITY beyond 2^31 - 9 bytes. */
   append(source: AtomicBuffer, sourceOffset: number, length: number): void {
+    this.appendFragments(source, sourceOffset, length, 0);
+  }
+
+  /**
+   * Appends the first `length` bytes of payloads that have a frame header between each two.
+   *
+   * @param fragmentLength of each payload; 0 for a single one.
+   * @internal
+   */
+  appendFragments(source: AtomicBuffer, sourceOffset: number, length: number, fragmentLength: number): void {
     const requiredCapacity = this.#limit + length;
     if (requiredCapacity > this.#buffer.capacity) {
       if (requiredCapacity > MAX_CAPACITY) {
@@ -92,12 +102,18 @@ export class BufferBuilder {
       }
       this.#resize(suitableCapacity(this.#buffer.capacity, requiredCapacity));
     }
-    source.boundsCheck(sourceOffset, length);
-    // The length of the message is not known yet. The capacity tells whether this session sends long ones.
-    if (this.#buffer.capacity >= LONG_MESSAGE_LENGTH) {
-      copyFragment(this.#buffer, this.#limit, source, sourceOffset, length);
-    } else {
-      copyBytes(this.#buffer, this.#limit, source, sourceOffset, length);
+    const step = fragmentLength > 0 && fragmentLength < length ? fragmentLength : length;
+    const headersLength = step === length ? 0 : (Math.ceil(length / step) - 1) * DATA_HEADER_BLOCK_LENGTH;
+    source.boundsCheck(sourceOffset, length + headersLength);
+    const target = this.#buffer;
+    for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
+      // The length of the message is not known yet. The capacity tells whether this session sends long ones.
+      if (target.capacity >= LONG_MESSAGE_LENGTH) {
+        copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));
+      } else {
+        copyBytes(target, to, source, from, Math.min(step, requiredCapacity - to));
+      }
+      from += step + DATA_HEADER_BLOCK_LENGTH;
     }
     this.#limit = requiredCapacity;
   }

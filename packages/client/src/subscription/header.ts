@@ -31,8 +31,10 @@ export class Header {
   /** Start of the frame in `buffer`, in bytes. */
   offset = 0;
   buffer: AtomicBuffer = NO_BUFFER;
-  /** For an assembled message: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
+  /** For an assembled message or a run: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
+  /** For a run of fragments: the payload length of each. Otherwise 0. See `Image.pollRuns`. @internal */
+  runFragmentLength = 0;
 
   /** @internal */
   constructor(initialTermId: number, positionBitsToShift: number, context?: unknown) {

@@ -16,6 +16,7 @@ import { AtomicBuffer, isAeronError } from '@aeron/core';
 import fc from 'fast-check';
 import { MemoryLog } from '../testing/memory-log.ts';
 import { bytes, SubscriptionFixture } from '../testing/subscription-fixture.ts';
+import { ImageControlledFragmentAssembler } from './fragment-assemblers.ts';
 import type { ControlledFragmentHandler, FragmentHandler } from './handlers.ts';
 import { ControlledAction } from './handlers.ts';
 
@@ -576,5 +577,45 @@ describe('Image.lag', () => {
     log.append({ payload: bytes(8) });
     log.writePosition = 3 * TERM_LENGTH;
     expect(fixture.addImageOf(log).lag).toBe(0);
+  });
+});
+
+describe('Image.pollRuns', () => {
+  function imageWith(lengths: readonly number[]) {
+    const { image, log } = new SubscriptionFixture().addImage();
+    const writer = new PublicationLog(log.logBuffers);
+    const messages = lengths.map((length, index) => bytes(length, index));
+    openExclusive(writer);
+    const ends = messages.map((message) => appendMessageExclusive(writer, message, 0, message.length, undefined));
+    return { image, messages, ends };
+  }
+
+  it('counts the fragments of a long message as two', () => {
+    expect(imageWith([8000]).image.pollRuns(IGNORE as never, 100)).toBe(2);
+  });
+
+  it('gives an assembler the same messages and positions, wherever limits and aborts cut them', () => {
+    const cuts = fc.array(fc.record({ step: fc.integer({ min: 1, max: 6000 }), aborts: fc.boolean() }));
+    fc.assert(
+      fc.property(fc.array(fc.integer({ min: 0, max: 8000 }), { maxLength: 6 }), cuts, (lengths, polls) => {
+        const { image, messages, ends } = imageWith(lengths);
+        const received: [Uint8Array, number][] = [];
+        let isAborting = false;
+        let limit = 0;
+        const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, { position }) => {
+          if (!isAborting) {
+            received.push([buffer.bytes.slice(offset, offset + length), position]);
+          }
+          return isAborting ? ABORT : CONTINUE;
+        });
+        for (const { step, aborts } of [...polls, { step: TERM_LENGTH, aborts: false }]) {
+          isAborting = aborts;
+          limit += step;
+          image.pollRuns(onFragment, 100, limit);
+          expect(image.position).toBeLessThan(limit + 1408);
+        }
+        expect(received).toEqual(messages.map((message, index) => [message, ends[index]]));
+      }),
+    );
   });
 });

@@ -36,6 +36,9 @@ const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
 /** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
 const WHOLE_MESSAGE = 0x0001c000;
+/** The same for a fragment that is neither the first nor the last, and the bit of the last. */
+const MIDDLE_FRAGMENT = 0x00010000;
+const ENDS_MESSAGE = 0x00004000;
 const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 const TWO_POW_32 = 4294967296;
 
@@ -87,7 +90,7 @@ export class Image extends ImageState {
 
   /** As `poll`, with a handler that controls the poll: see {@link ControlledAction}. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
-    return this.#readControlled(handler, this.termBufferLength, fragmentLimit);
+    return this.#readControlled(handler, this.termBufferLength, fragmentLimit, false);
   }
 
   /** As `controlledPoll`, but stops before the first frame that starts at or after `limitPosition`. */
@@ -96,7 +99,18 @@ export class Image extends ImageState {
     limitPosition: number | bigint,
     fragmentLimit: number,
   ): number {
-    return this.#readControlled(handler, this.#offsetLimit(limitPosition), fragmentLimit);
+    return this.#readControlled(handler, this.#offsetLimit(limitPosition), fragmentLimit, false);
+  }
+
+  /**
+   * As `boundedControlledPoll`, but the fragments of a message come as one run, apart from the last fragment. A run
+   * counts as one fragment, and its length is that of all its payloads. Only assemblers can read it.
+   *
+   * @internal
+   */
+  pollRuns(handler: ControlledFragmentHandler, fragmentLimit: number, limitPosition?: number): number {
+    const offsetLimit = limitPosition === undefined ? this.termBufferLength : this.#offsetLimit(limitPosition);
+    return this.#readControlled(handler, offsetLimit, fragmentLimit, true);
   }
 
   /**
@@ -259,7 +273,12 @@ export class Image extends ImageState {
     return fragmentsRead;
   }
 
-  #readControlled(handler: ControlledFragmentHandler, offsetLimit: number, fragmentLimit: number): number {
+  #readControlled(
+    handler: ControlledFragmentHandler,
+    offsetLimit: number,
+    fragmentLimit: number,
+    hasRuns: boolean,
+  ): number {
     let publishedOffset = this.#unreadOffset() | 0;
     if (publishedOffset < 0) {
       return 0;
@@ -290,7 +309,16 @@ export class Image extends ImageState {
         }
         fragmentsRead++;
         header.offset = frameOffset;
-        const action = handler(termBuffer, frameOffset + headerLength, frameLength - headerLength, header);
+        let length = frameLength - headerLength;
+        if (hasRuns) {
+          const isLast = ((words[(frameOffset >> 2) + 1] as number) & ENDS_MESSAGE) !== 0;
+          const count = isLast ? 1 : this.#runCount(frameOffset, frameLength, offsetLimit);
+          header.runFragmentLength = count === 1 ? 0 : length;
+          header.fragmentedFrameLength = count === 1 ? -1 : count * frameLength;
+          offset += (count - 1) * frameLength;
+          length *= count;
+        }
+        const action = handler(termBuffer, frameOffset + headerLength, length, header);
         if (action === ControlledAction.COMMIT) {
           publishedOffset = offset;
           this.#publishInTerm(termId, offset);
@@ -305,11 +333,32 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
+      header.runFragmentLength = 0;
+      header.fragmentedFrameLength = -1;
       if (offset > publishedOffset) {
         this.#publishInTerm(termId, offset);
       }
     }
     return fragmentsRead;
+  }
+
+  /** The number of fragments from this one on that have its length, lie without a gap, and do not end the message. */
+  #runCount(frameOffset: number, frameLength: number, offsetLimit: number): number {
+    const words = this.#termBuffer.int32;
+    const limit = Math.min(offsetLimit, this.#readableLength - frameLength + 1);
+    let count = 1;
+    if (frameLength > DATA_HEADER_BLOCK_LENGTH && (frameLength & ALIGNMENT_MASK) === 0) {
+      for (let at = frameOffset + frameLength; at < limit; at += frameLength, count++) {
+        if (
+          loadInt32Acquire(words, at >> 2) !== frameLength ||
+          words[(at >> 2) + 1] !== MIDDLE_FRAGMENT ||
+          words[(at >> 2) + TERM_ID_WORD] !== this.#termId
+        ) {
+          break;
+        }
+      }
+    }
+    return count;
   }
 
   /** Offset of the next frame in `#termBuffer`; negative when nothing may be read. */

@@ -29,6 +29,7 @@ import {
 } from '@aeron/core/internal';
 import type { Envelope, RequestLimits } from '@aeron/services/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';
 import {
   type ClusterClientConfig,
@@ -209,6 +210,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** Names the cluster since it was founded or restored. Undefined for a cluster with Java members. */
   get historyId(): string | undefined {
     return this.#link.known.historyId;
+  }
+
+  /** The longest message that both the log and this client's stream take. Undefined if that is unknown. @internal */
+  get maxMessageLength(): number | undefined {
+    const { known, session } = this.#link;
+    const ownLength = session?.ingressPublication?.maxMessageLength;
+    return known.maxMessageLength === undefined || ownLength === undefined
+      ? undefined
+      : Math.min(known.maxMessageLength, ownLength) - SESSION_HEADER_LENGTH;
   }
 
   /** Whether the leader takes messages. */

@@ -10,7 +10,7 @@ it.each([
 ])('takes the answers of a replica only if it reads at a standby: readsStandby=%s', (readsStandby, expected) => {
   const { buffer } = newSessionHeader().set({ leadershipTermId: 0, clusterSessionId: 7, timestamp: 0 });
   const [member, replica] = [{ identity: 'member:node0' }, { identity: 'replica:backup' }];
-  const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
+  const pollRuns = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const context of [member, replica, replica, member]) {
       onFragment(buffer, 0, SESSION_HEADER_LENGTH, { flags: UNFRAGMENTED, context });
     }
@@ -18,6 +18,6 @@ it.each([
   const senders: string[] = [];
   const onMessage = (...given: unknown[]) =>
     void senders.push((given[4] as { context: typeof member }).context.identity);
-  new EgressStream({ controlledPoll } as never, 7, { onMessage }, {} as never, readsStandby).poll();
+  new EgressStream({ images: [{ pollRuns }] } as never, 7, { onMessage }, {} as never, readsStandby).poll();
   expect(senders).toEqual(expected);
 });

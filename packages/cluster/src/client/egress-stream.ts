@@ -18,10 +18,9 @@ import {
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { enumNames } from '../protocol/enum-names.ts';
-import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
 const FRAGMENT_LIMIT = 10;
-const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId;
 const eventCodeName = enumNames(EventCode);
 const adminResponseCodeName = enumNames(AdminResponseCode);
 
@@ -80,7 +79,12 @@ export class EgressStream {
 
   /** @returns the number of fragments read. */
   poll(): number {
-    return this.subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    const { images } = this.subscription;
+    let count = 0;
+    for (let i = 0; i < images.length; i++) {
+      count += (images[i] as Image).pollRuns(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    }
+    return count;
   }
 
   /** Drops messages of which only the beginning has arrived: a new leader does not send the rest. */
@@ -97,10 +101,7 @@ export class EgressStream {
       this.#admitted = header.context;
     }
     const { header: sbe, id } = CLUSTER_SCHEMA;
-    if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
-      return this.#listener.onForeignMessage?.(buffer, offset, length, header) as ControlledAction;
-    }
-    if (length >= SESSION_HEADER_LENGTH && sbe.templateId(buffer, offset) === MESSAGE_TEMPLATE_ID) {
+    if (isSessionMessage(buffer, offset, length)) {
       const message = this.#message.wrap(buffer, offset);
       if (message.clusterSessionId !== this.#clusterSessionId) {
         return ControlledAction.CONTINUE;
@@ -114,6 +115,9 @@ export class EgressStream {
         messageLength,
         header,
       ) as ControlledAction;
+    }
+    if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
+      return this.#listener.onForeignMessage?.(buffer, offset, length, header) as ControlledAction;
     }
     this.#router.route(buffer, offset, length, header.context as Image);
     return ControlledAction.CONTINUE;

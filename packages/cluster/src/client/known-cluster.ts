@@ -3,7 +3,7 @@
  * What a client has learnt about its cluster: the members, and the history. It outlives the client's sessions, and owns
  * the decision to change to another history. See ADR 227.
  */
-import { historyIdOf } from '../state/session-owner.ts';
+import { historyIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
@@ -13,6 +13,8 @@ const SILENCE_BEFORE_CHANGE_NS = 20e9;
 export class KnownCluster {
   /** That of the last session. Undefined before the first one, and for a cluster with Java members. */
   historyId: string | undefined;
+  /** The longest message that the log takes, with its session header. It is the same for the whole history. */
+  maxMessageLength: number | undefined;
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster has named last. */
   #learnt: readonly string[] = [];
@@ -82,6 +84,7 @@ export class KnownCluster {
   /** A leader has opened a session. */
   onOpened(introduction: string): void {
     this.historyId = historyIdOf(introduction) ?? this.historyId;
+    this.maxMessageLength = maxMessageLengthOf(introduction);
     this.#strangers.clear();
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;
     this.learnMembers(introduction);

@@ -51,15 +51,15 @@ export const sessionSettings = settingsTable(
     debugTimeoutNs: debugTimeoutSetting('the session timeout and the service stall timeout'),
     ingressFragmentLimit: integer({
       property: 'aeron.cluster.ingress.fragment.limit',
-      default: 50,
+      default: 250,
       min: 1,
-      doc: 'Most fragments of clients in a duty cycle.',
+      doc: "Most fragments of clients in a duty cycle. Those of one message count as two. The reference's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
-      default: 50,
+      default: 1000,
       min: 1,
-      doc: 'Most fragments of the log in a duty cycle.',
+      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. The reference's default is 50.",
     }),
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',

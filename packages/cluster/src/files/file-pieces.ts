@@ -7,7 +7,7 @@
  * The checksum is a CRC-32 of the bytes, which starts from the file's name, the position and the previous checksum. So
  * a piece can be verified alone, and its checksum is also that of the whole file up to its end.
  */
-import { crc32 } from 'node:zlib';
+import { continueCrc32 } from '@aeron/archive/internal';
 import { mix, mixText } from '@aeron/core/internal';
 
 /** The bytes that each piece takes in a file of a service, besides those that were appended. */
@@ -65,8 +65,7 @@ export function writeHeader(
   let checksum = seed;
   let length = PIECE_HEADER_LENGTH;
   for (const part of parts) {
-    // For an empty array zlib may return 0.
-    checksum = part.length === 0 ? checksum : crc32(part, checksum);
+    checksum = continueCrc32(checksum, part);
     length += part.length;
   }
   header.setUint32(0, length, true);
@@ -118,7 +117,7 @@ export class FileWindow {
     }
     const bytes = this.bytesOf(position + PIECE_HEADER_LENGTH, header.end);
     const seed = seedOf(this.#nameHash, position, header.previousChecksum);
-    return (bytes.length === 0 ? seed : crc32(bytes, seed)) === header.checksum ? header : undefined;
+    return continueCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
   /** The position of the first intact header from here on. */

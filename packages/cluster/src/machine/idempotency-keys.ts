@@ -69,7 +69,7 @@ export class IdempotencyKeys {
     return (key, [timeMs, tag, outcome]) => this.#append(queue, key, timeMs, tag, outcome);
   }
 
-  get(scope: KeyScope, key: string): KeyRecord | undefined {
+  get(scope: KeyScope, key: RecordKey): KeyRecord | undefined {
     const record = this.#queues.get(idOfScope(scope))?.records.get(key);
     return record && keyRecordOf(record);
   }

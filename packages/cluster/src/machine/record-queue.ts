@@ -43,8 +43,10 @@ const SHORT_LENGTH = 64;
 const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
 const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
 
-const freePages: Buffer[] = [];
+/** A page is a DataView, because V8 compiles its accesses in place. Those of a Buffer are calls with checks. */
+const freePages: DataView[] = [];
 const keyBytes = Buffer.alloc(MAX_KEY_LENGTH);
+const keyView = new DataView(keyBytes.buffer, keyBytes.byteOffset);
 
 /** A text has at most 255 characters. Bytes are the form in which a row has either kind. */
 export type RecordKey = string | number | Uint8Array;
@@ -55,21 +57,21 @@ export type StoredRecord = readonly [rank: number, tag: number, value: Uint8Arra
 /** A part of the stream. */
 class Pages {
   /** Those before the oldest record are undefined. */
-  list: (Buffer | undefined)[] = [];
+  list: (DataView | undefined)[] = [];
   /** The position of the first page of the list. */
   start = 0;
 
-  at(position: number): Buffer {
+  at(position: number): DataView {
     return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position lies outside of the pages');
   }
 
   /** @param field of the header of the record at this position. */
   int(position: number, field: number): number {
-    return this.at(position).readInt32LE((position & OFFSET_MASK) + field);
+    return this.at(position).getInt32((position & OFFSET_MASK) + field, true);
   }
 
   float(position: number, field: number): number {
-    return this.at(position).readDoubleLE((position & OFFSET_MASK) + field);
+    return this.at(position).getFloat64((position & OFFSET_MASK) + field, true);
   }
 
   write(position: number, bytes: Uint8Array, length: number): void {
@@ -77,13 +79,13 @@ class Pages {
       const page = this.at(position + done);
       const offset = (position + done) & OFFSET_MASK;
       const count = Math.min(length - done, PAGE_LENGTH - offset);
-      if (count === bytes.length) {
-        page.set(bytes, offset);
-      } else if (count > SHORT_LENGTH) {
-        page.set(bytes.subarray(done, done + count), offset);
+      if (count > SHORT_LENGTH) {
+        new Uint8Array(page.buffer, offset, count).set(
+          count === bytes.length ? bytes : bytes.subarray(done, done + count),
+        );
       } else {
         for (let i = 0; i < count; i++) {
-          page[offset + i] = bytes[done + i] as number;
+          page.setUint8(offset + i, bytes[done + i] as number);
         }
       }
       done += count;
@@ -94,7 +96,10 @@ class Pages {
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     for (let done = 0; done < length; ) {
-      done += this.at(position + done).copy(bytes, done, (position + done) & OFFSET_MASK);
+      const offset = (position + done) & OFFSET_MASK;
+      const count = Math.min(length - done, PAGE_LENGTH - offset);
+      bytes.set(new Uint8Array(this.at(position + done).buffer, offset, count), done);
+      done += count;
     }
     return bytes;
   }
@@ -160,14 +165,14 @@ export class RecordQueue {
     const position = this.#tail;
     this.#tail = behind(position, length);
     while (pages.start + pages.list.length * PAGE_LENGTH < this.#tail) {
-      pages.list.push(freePages.pop() ?? Buffer.allocUnsafeSlow(PAGE_LENGTH));
+      pages.list.push(freePages.pop() ?? new DataView(new ArrayBuffer(PAGE_LENGTH)));
     }
     const page = pages.at(position);
     const offset = position & OFFSET_MASK;
-    page.writeDoubleLE(rank, offset + RANK);
-    page.writeInt32LE(hash, offset + HASH);
-    page.writeInt32LE(tag, offset + TAG);
-    page.writeInt32LE((value.length << KEY_BITS) | keyLength, offset + LENGTHS);
+    page.setFloat64(offset + RANK, rank, true);
+    page.setInt32(offset + HASH, hash, true);
+    page.setInt32(offset + TAG, tag, true);
+    page.setInt32(offset + LENGTHS, (value.length << KEY_BITS) | keyLength, true);
     pages.write(position + HEADER_LENGTH, keyBytes, keyLength);
     pages.write(position + HEADER_LENGTH + keyLength, value, value.length);
     this.memoryLength += memoryOf(length);
@@ -192,10 +197,10 @@ export class RecordQueue {
     const position = this.#head;
     const offset = position & OFFSET_MASK;
     const page = this.size === 0 ? undefined : this.#pages.at(position);
-    if (page === undefined || page.readDoubleLE(offset + RANK) >= belowRank) {
+    if (page === undefined || page.getFloat64(offset + RANK, true) >= belowRank) {
       return false;
     }
-    const length = recordLength(page.readInt32LE(offset + LENGTHS));
+    const length = recordLength(page.getInt32(offset + LENGTHS, true));
     this.#head = behind(position, length);
     this.size--;
     if (position < this.#indexedEnd) {
@@ -259,7 +264,7 @@ export class RecordQueue {
 
   #link(position: number): void {
     const bucket = this.#bucketOf(this.#pages.int(position, HASH));
-    this.#pages.at(position).writeDoubleLE(this.#newest(bucket), (position & OFFSET_MASK) + PREVIOUS);
+    this.#pages.at(position).setFloat64((position & OFFSET_MASK) + PREVIOUS, this.#newest(bucket), true);
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
@@ -326,7 +331,8 @@ function newSegment(): Float64Array {
 /** Puts the key into `keyBytes`. @returns its length. */
 function putKey(key: RecordKey): number {
   if (typeof key === 'number') {
-    return keyBytes.writeDoubleLE(key + 0); // -0 is the same key as 0
+    keyView.setFloat64(0, key + 0, true); // -0 is the same key as 0
+    return Float64Array.BYTES_PER_ELEMENT;
   }
   if (typeof key === 'string') {
     return keyBytes.write(key);

@@ -2,7 +2,7 @@
 /** The header in front of every application message: to and from clients, in the log, and from services. */
 import type { MessageBytes, MessageParts, Publication } from '@aeron/client';
 import type { MessageRange } from '@aeron/client/low-level';
-import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from './copy-of.ts';
@@ -18,6 +18,15 @@ export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_
  * so one that does not know the mark appends an ordinary message.
  */
 export const QUERY_MARK = -0x51_55_45_52_59;
+
+/** Template id and schema id lie side by side in the header of a message. */
+const IDS_OFFSET = 2;
+const SESSION_MESSAGE_IDS = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId | (CLUSTER_SCHEMA.id << 16);
+
+/** Whether a message of the cluster's protocol is one of the application. */
+export function isSessionMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  return length >= SESSION_HEADER_LENGTH && buffer.view.getInt32(offset + IDS_OFFSET, true) === SESSION_MESSAGE_IDS;
+}
 
 /** Allocates a header with its own buffer. */
 export function newSessionHeader(): SessionMessageHeaderFlyweight {

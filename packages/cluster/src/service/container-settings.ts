@@ -133,9 +133,9 @@ const work = settingsTable(
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
-      default: 50,
+      default: 1000,
       min: 1,
-      doc: 'Most fragments of the log in a duty cycle.',
+      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. The reference's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),

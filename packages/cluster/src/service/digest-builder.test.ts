@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { digestBytes } from '@aeron/core/internal';
 import { confirms, findMajorityAgainst, type ServiceDigest } from '../divergence/service-digest.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import { DigestBuilder } from './digest-builder.ts';
+import { DigestBuilder, digestOf } from './digest-builder.ts';
 
 const BYTES = Uint8Array.of(1, 2, 3);
 
@@ -44,8 +43,8 @@ it('makes the same digests after a start from a snapshot, with one in the backgr
   expect(digestsOf({ snapshot: [2, 2] })).not.toEqual(digestsOf());
 });
 
-it.each([7, 300])('hashes each of %i bytes, and no others', (length) => {
-  const hashWith = (index: number) => digestBytes(0, new Uint8Array(length + 2).fill(1, index, index + 1), 1, length);
+it.each([7, 300, 5000])('hashes each of %i bytes, and no others', (length) => {
+  const hashWith = (index: number) => digestOf(0, new Uint8Array(length + 2).fill(1, index, index + 1), 1, length);
   expect(new Set(Array.from({ length: length + 1 }, (_, index) => hashWith(index))).size).toBe(length + 1);
   expect(hashWith(0)).toBe(hashWith(length + 1));
 });

@@ -5,6 +5,7 @@
  * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
  */
 
+import { continueCrc32 } from '@aeron/archive/internal';
 import { digestBytes, digestLong, digestWord } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
@@ -17,6 +18,8 @@ const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
 /** A digest covers all earlier ones since the snapshot, so the oldest may be dropped. */
 const MAX_WAITING_COUNT = 64;
+/** From this length on, the call of native code saves more than it costs. */
+const NATIVE_LENGTH = 256;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
 
@@ -63,7 +66,7 @@ export class DigestBuilder {
       this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
     }
     this.#logPosition = logPosition;
-    this.#entryHash = digestBytes(
+    this.#entryHash = digestOf(
       digestLong(digestLong(digestWord(this.#entryHash, logPosition | 0), time), id),
       bytes,
       offset,
@@ -76,12 +79,7 @@ export class DigestBuilder {
 
   onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
-    const hash = digestBytes(
-      digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id),
-      bytes,
-      offset,
-      length,
-    );
+    const hash = digestOf(digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
     // Sums, because the order within an entry may follow that of a Map, which loading a snapshot can change.
     if (kind === 'send' || kind === 'closeSession') {
       this.#answerHash = (this.#answerHash + hash) | 0;
@@ -104,7 +102,7 @@ export class DigestBuilder {
   }
 
   onSnapshotMessage(bytes: Uint8Array): void {
-    this.#snapshotHash = (this.#snapshotHash + digestBytes(0, bytes, 0, bytes.length)) | 0;
+    this.#snapshotHash = (this.#snapshotHash + digestOf(0, bytes, 0, bytes.length)) | 0;
   }
 
   onSnapshotEnd(hasSnapshot: boolean): void {
@@ -163,6 +161,13 @@ export class DigestBuilder {
       knowsMemberId: this.knowsMemberId,
     };
   }
+}
+
+/** A CRC is a bijection of its start value too, so two hashes that differ never meet again on equal input. */
+export function digestOf(hash: number, bytes: Uint8Array, offset: number, length: number): number {
+  return length < NATIVE_LENGTH
+    ? digestBytes(hash, bytes, offset, length)
+    : digestWord(continueCrc32(hash >>> 0, bytes.subarray(offset, offset + length)) | 0, length);
 }
 
 function nextMultiple(value: number, step: number): number {

@@ -29,7 +29,7 @@ import {
 } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
 import { enumNames } from '../protocol/enum-names.ts';
-import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { isSessionMessage, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
@@ -40,7 +40,6 @@ import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceTap } from './service-tap.ts';
 
-const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId;
 const closeReasonName = enumNames(CloseReason);
 const timeUnitName = enumNames(ClusterTimeUnit);
 
@@ -100,12 +99,7 @@ export class LogEntries {
    * service throws it.
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const { header: sbe, id } = CLUSTER_SCHEMA;
-    const isMessage =
-      length >= SESSION_HEADER_LENGTH &&
-      sbe.templateId(buffer, offset) === MESSAGE_TEMPLATE_ID &&
-      sbe.schemaId(buffer, offset) === id;
-    if (!isMessage) {
+    if (!isSessionMessage(buffer, offset, length)) {
       this.#router.route(buffer, offset, length, header);
       return;
     }
@@ -252,7 +246,7 @@ export class LogReader {
   poll(image: Image, limitPosition: number): number {
     this.#meter.startNs = this.#clock.nanoTime();
     this.#endNs = this.#meter.startNs + LONGEST_POLL_NS;
-    const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
+    const fragments = image.pollRuns(this.#assembler.onFragment, this.#fragmentLimit, limitPosition);
     if (this.#failure !== undefined) {
       const { error: cause } = this.#failure;
       throw cause instanceof AgentTerminationError

@@ -127,13 +127,15 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // they time out. It also names its history, and a member of another history opens no session for it.
 //
 // A member introduces itself to our clients with `0=host:port,1=host:port,historyId=…`. A leader that opens a session
-// adds the first term since its start. From that the client learns whether the cluster was restarted.
+// adds the longest message that its log takes, and the first term since its start. From that term the client learns
+// whether the cluster was restarted.
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
 const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
+const MAX_MESSAGE = /,maxMessageLength=(\d{1,10})\b/;
 const HISTORY = /,historyId=([0-9a-f]{12,14})\b/;
 
 /** @returns the client information of a connect request, with the name of the old session. */
@@ -167,6 +169,16 @@ export function historyIdOf(text: string): string | undefined {
 
 export function withoutHistoryId(text: string): string {
   return text.replace(HISTORY, '');
+}
+
+export function withMaxMessageLength(introduction: string, length: number | undefined): string {
+  return length === undefined ? introduction : `${introduction},maxMessageLength=${length}`;
+}
+
+/** @returns undefined if the text does not tell it, as that of a leader of the reference. */
+export function maxMessageLengthOf(introduction: string): number | undefined {
+  const digits = MAX_MESSAGE.exec(introduction)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 export function withFirstTermId(introduction: string, firstTermId: number): string {

@@ -75,6 +75,7 @@ export function transportOf(
     },
     isStandby: settings.readsStandby,
     batchLength,
+    maxRequestLength: () => cluster.maxMessageLength,
     historyId: () => cluster.historyId,
     useEnvelope: (envelope) => cluster.useEnvelope(envelope),
     request: cluster.addRequest.bind(cluster),

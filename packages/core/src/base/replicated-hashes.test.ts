@@ -17,7 +17,6 @@ const VECTORS: readonly (readonly [name: string, found: number, expected: number
   ['digestLong', hashes.digestLong(1, 2 ** 40 + 3), 2003518903],
   ['digestLong', hashes.digestLong(1, -2n), 0],
   ['digestBytes', hashes.digestBytes(1, rising(12), 1, 11), 1298664515],
-  ['digestBytes', hashes.digestBytes(1, rising(304), 1, 303), 2116324574],
 ];
 
 it.each(VECTORS)('%s gives the value of vector %#', (_, found, expected) => {

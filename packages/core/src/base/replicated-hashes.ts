@@ -11,8 +11,6 @@ const MULTIPLIER = 0x9e3779b1;
 const INCREMENT = 0x7f4a7c15;
 const FNV_PRIME = 0x01000193;
 const TWO_POW_32 = 2 ** 32;
-/** From this length on, a DataView saves more than it costs to create. */
-const VIEW_LENGTH = 256;
 
 /** The usual start value of `fnv1a`. */
 export const FNV_OFFSET_BASIS = 0x811c9dc5;
@@ -74,20 +72,11 @@ export function digestLong(hash: number, value: number | bigint): number {
   return high ^ (high >>> 15);
 }
 
+/** For short ranges. Native code takes the long ones. */
 export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
   const end = offset + length;
   let result = digestWord(hash, length);
   let i = offset;
-  if (length >= VIEW_LENGTH) {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
-    // Two chains, which the processor computes side by side.
-    let second = 0;
-    for (; i + 8 <= end; i += 8) {
-      result = digestWord(result, view.getInt32(i, true));
-      second = digestWord(second, view.getInt32(i + 4, true));
-    }
-    result = digestWord(digestWord(result, 0), second);
-  }
   for (; i + 4 <= end; i += 4) {
     const word =
       (bytes[i] as number) |

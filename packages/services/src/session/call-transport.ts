@@ -8,8 +8,10 @@
 export interface CallTransport {
   readonly host: ClientHost;
   readonly isStandby: boolean;
-  /** The bytes of messages that fit one request or answer. */
+  /** The bytes of messages in one request or answer, unless more is known to fit. */
   readonly batchLength: number;
+  /** The longest request that reaches the log, in bytes. Undefined while the cluster has not told it. */
+  maxRequestLength(): number | undefined;
   /** The id of the cluster's history. It changes when the cluster is restored or founded anew. */
   historyId(): string | undefined;
   /** The client calls this once, before its first request. */

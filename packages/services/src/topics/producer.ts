@@ -36,6 +36,7 @@ interface Entry {
 interface Batch {
   readonly entries: Entry[];
   length: number;
+  readonly maxLength: number;
   attemptCount: number;
   /** Until when its callers wait, if they wait longer than the default. Otherwise it is 0. */
   deadlineMs: number;
@@ -84,7 +85,7 @@ export class Producer {
     const { length } = entry.record;
     if (
       last !== undefined &&
-      last.length + length <= this.#link.batchLength &&
+      last.length + length <= last.maxLength &&
       last.entries.length < MAX_BATCH_COUNT &&
       (last.deadlineMs === 0) === (deadlineMs === 0)
     ) {
@@ -92,7 +93,7 @@ export class Producer {
       last.entries.push(entry);
       last.length += length;
     } else {
-      this.#queue.push({ entries: [entry], length, attemptCount: 0, deadlineMs });
+      this.#queue.push({ entries: [entry], length, maxLength: this.#link.publishLength, attemptCount: 0, deadlineMs });
     }
     if (!this.#isWaiting) {
       this.#isWaiting = true;

@@ -33,6 +33,9 @@ const LINGER_MS = 5000;
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
+const BATCHES_PER_PUBLISH = 4;
+/** What a publish needs besides its records: the fields of the command, and the name of the topic. */
+const PUBLISH_OVERHEAD_LENGTH = 1024;
 /** A member gets a damaged batch from another within a few of these. It ends its attempt after some seconds. */
 const REPAIR_WAIT_MS = 100;
 /** The time may come from a machine whose clock is a little ahead. */
@@ -77,6 +80,14 @@ export class TopicLink {
   get readLength(): number {
     const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
+  }
+
+  /** The bytes of records in one publish. An entry costs the members as much as about 100 KiB of its bytes. */
+  get publishLength(): number {
+    const requestLength = this.#transport.maxRequestLength();
+    return requestLength === undefined
+      ? this.batchLength
+      : Math.min(BATCHES_PER_PUBLISH * this.batchLength, requestLength - PUBLISH_OVERHEAD_LENGTH);
   }
 
   nowMs(): number {

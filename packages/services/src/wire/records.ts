@@ -95,7 +95,15 @@ const valueStartOf = (records: Uint8Array, start: number): number =>
 
 /** The position behind the record that begins at `start`. */
 export function recordEndOf(records: Uint8Array, start: number): number {
-  return valueStartOf(records, start) + uint16At(records, start) + ((uint16At(records, start + 2) & 0x7fff) << 16);
+  // Members and readers come here for each message, so it calls nothing.
+  const valueLength =
+    (records[start] as number) |
+    ((records[start + 1] as number) << 8) |
+    ((records[start + 2] as number) << 16) |
+    (((records[start + 3] as number) & 0x7f) << 24);
+  const headersLength = (records[start + 4] as number) | ((records[start + 5] as number) << 8);
+  const textLength = (records[start + 6] as number) + (records[start + 7] as number);
+  return start + PREFIX_LENGTH + textLength + headersLength + valueLength;
 }
 
 function isOwnHeaderAt(records: Buffer, position: number): boolean {
@@ -118,18 +126,8 @@ export function countRecords(records: Buffer): number | undefined {
       return undefined;
     }
     const end = recordEndOf(records, start);
-    if (end > records.length || end - start > MAX_RECORD_LENGTH || uint16At(records, start + 4) > MAX_HEADERS_LENGTH) {
-      return undefined;
-    }
-    const valueStart = valueStartOf(records, start);
-    let position = headersStartOf(records, start);
-    while (position + FIELD_HEADER_LENGTH <= valueStart) {
-      if (isOwnHeaderAt(records, position)) {
-        return undefined;
-      }
-      position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
-    }
-    if (position !== valueStart) {
+    const hasHeaders = records[start + 4] !== 0 || records[start + 5] !== 0;
+    if (end > records.length || end - start > MAX_RECORD_LENGTH || (hasHeaders && !areHeadersValid(records, start))) {
       return undefined;
     }
     start = end;
@@ -137,12 +135,24 @@ export function countRecords(records: Buffer): number | undefined {
   return count;
 }
 
+function areHeadersValid(records: Buffer, start: number): boolean {
+  const valueStart = valueStartOf(records, start);
+  let position = headersStartOf(records, start);
+  if (valueStart - position > MAX_HEADERS_LENGTH) {
+    return false;
+  }
+  while (position + FIELD_HEADER_LENGTH <= valueStart && !isOwnHeaderAt(records, position)) {
+    position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
+  }
+  return position === valueStart;
+}
+
 /** The value is a view of `records`. */
 export function decodeRecord(records: Buffer, start: number): DecodedRecord {
   const keyStart = start + PREFIX_LENGTH;
-  const idStart = idStartOf(records, start);
-  const headersStart = headersStartOf(records, start);
-  const valueStart = valueStartOf(records, start);
+  const idStart = keyStart + (records[start + 6] as number);
+  const headersStart = idStart + (records[start + 7] as number);
+  const valueStart = headersStart + uint16At(records, start + 4);
   return {
     key: keyStart === idStart ? undefined : records.toString('utf8', keyStart, idStart),
     id: idStart === headersStart ? undefined : records.toString('utf8', idStart, headersStart),
@@ -181,11 +191,12 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
   return copy;
 }
 
-/** The id with one character for each byte, so that different ids never look alike. */
-export function rawIdOf(records: Buffer, start: number): string | undefined {
-  return records[start + 7] === 0
+/** A view of the id's bytes. As texts, different ids could look alike. */
+export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefined {
+  const length = records[start + 7] as number;
+  return length === 0
     ? undefined
-    : records.toString('latin1', idStartOf(records, start), headersStartOf(records, start));
+    : new Uint8Array(records.buffer, records.byteOffset + idStartOf(records, start), length);
 }
 
 /** A positive hash of the key, or NO_KEY. Two keys with the same hash only wait for each other. */

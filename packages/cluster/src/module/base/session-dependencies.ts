@@ -31,7 +31,7 @@ export interface ClientDependencies extends SessionDependencies {
 export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
   readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
   readonly state: Pick<ReplicatedState, 'sessions'>;
-  readonly publisher: Pick<LogPublisher, 'appendSessionClose' | 'appendSessionOpen'>;
+  readonly publisher: Pick<LogPublisher, 'publication' | 'appendSessionClose' | 'appendSessionOpen'>;
   readonly isForReaders?: boolean;
 }
 

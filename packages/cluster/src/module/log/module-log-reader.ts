@@ -11,11 +11,12 @@ import {
   ImageControlledFragmentAssembler,
 } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/cluster';
-import { DATA_HEADER_END_FLAG } from '@aeron/codecs/internal';
+import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
+import { isSessionMessage, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
@@ -38,7 +39,7 @@ export class ModuleLogReader {
   /**
    * @param onRest gets the end of an entry whose first fragments were not read, because this member was the leader that
    * appended them.
-   * @param toExtension gets each fragment, too. Entries of other schemas are left to it.
+   * @param toExtension an assembler that gets each fragment, too. Entries of other schemas are left to it.
    */
   constructor(
     handlers: LogEntryHandlers,
@@ -48,6 +49,7 @@ export class ModuleLogReader {
   ) {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     let isWhole = false;
+    let skipsPayload = false;
     // All images share one assembler. The next image begins at the commit position, which may lie between two
     // fragments.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
@@ -58,9 +60,13 @@ export class ModuleLogReader {
     });
     this.#fragmentLimit = fragmentLimit;
     this.#onFragment = (buffer, offset, length, header) => {
+      const { flags } = header;
+      const isFirst = (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
       isWhole = false;
-      const action = onFragment(buffer, offset, length, header);
-      if (!isWhole && (header.flags & DATA_HEADER_END_FLAG) !== 0) {
+      // The payload of a client's message is only for the services, so the module assembles just its header.
+      skipsPayload = isFirst ? isSessionMessage(buffer, offset, length) : skipsPayload;
+      const action = onFragment(buffer, offset, skipsPayload ? (isFirst ? SESSION_HEADER_LENGTH : 0) : length, header);
+      if (!isWhole && (flags & DATA_HEADER_END_FLAG) !== 0) {
         onRest(header.position);
       }
       toExtension?.(buffer, offset, length, header);
@@ -79,7 +85,7 @@ export class ModuleLogReader {
     if (image === undefined || !this.isBehind) {
       return 0;
     }
-    const fragmentCount = image.boundedControlledPoll(this.#onFragment, limitPosition, this.#fragmentLimit);
+    const fragmentCount = image.pollRuns(this.#onFragment, this.#fragmentLimit, limitPosition);
     this.isBehind = image.position < limitPosition;
     return fragmentCount;
   }

@@ -51,7 +51,7 @@ function encode<Name extends ClusterMessageName>(
 /** Receives the messages of one peer. */
 function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
   const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1', identity: 'address:b' } };
-  const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
+  const pollRuns = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const buffer of received) {
       onFragment(buffer, 0, buffer.capacity, header);
     }
@@ -59,7 +59,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
   const errors: string[] = [];
   const types: string[] = [];
   const inbox = new MemberInbox(
-    { images: [{ controlledPoll }] } as never,
+    { images: [{ pollRuns }] } as never,
     {
       config: OWN,
       policy: POLICY,

@@ -24,7 +24,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
-import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
+import { isSessionMessage, QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -40,9 +40,7 @@ import type { Readers } from './readers.ts';
 const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
-const TEMPLATE_ID_OFFSET = 2;
 const NO_PRINCIPAL = new Uint8Array(0);
-const { templateId: SESSION_MESSAGE } = CLUSTER_SCHEMA.messages.SessionMessageHeader;
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
 /** The request type by which the authorisation service knows a change of the members. The reference has only 0. */
 const CHANGE_MEMBERS = 1000;
@@ -264,9 +262,7 @@ export class ClientRequests {
   }
 
   onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
-    const isSessionMessage =
-      length >= SESSION_HEADER_LENGTH && buffer.getUint16(offset + TEMPLATE_ID_OFFSET) === SESSION_MESSAGE;
-    if (isSessionMessage && CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
+    if (isSessionMessage(buffer, offset, length)) {
       return this.#onSessionMessage(buffer, offset, length, header);
     }
     const { extension, view } = this.#dependencies;

@@ -12,7 +12,7 @@ import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
-import { isSessionSecret, mayBeOwner, withFirstTermId } from '../../state/session-owner.ts';
+import { isSessionSecret, mayBeOwner, withFirstTermId, withMaxMessageLength } from '../../state/session-owner.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
@@ -321,8 +321,10 @@ export class OpenClients {
         return false; // the next leader may not know the session
       }
       const { correlationId } = session;
+      const { maxMessageLength } = this.#dependencies.publisher.publication ?? {};
+      const facts = withMaxMessageLength(introduction(this.#dependencies, correlationId), maxMessageLength);
       const detail = isSessionSecret(correlationId)
-        ? withFirstTermId(introduction(this.#dependencies, correlationId), this.#firstTermId ?? view.leadershipTermId)
+        ? withFirstTermId(facts, this.#firstTermId ?? view.leadershipTermId)
         : '';
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#dependencies, event));

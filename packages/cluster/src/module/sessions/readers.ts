@@ -203,6 +203,7 @@ export class Readers {
       },
       // At position 0, an entry counts as committed at once.
       publisher: {
+        publication: undefined,
         appendSessionOpen: (fields) => (serviceLink.sendForReader('SessionOpenEvent', fields) ? 0 : undefined),
         appendSessionClose: (fields) => (serviceLink.sendForReader('SessionCloseEvent', fields) ? 0 : undefined),
       },
