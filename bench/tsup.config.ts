@@ -18,6 +18,7 @@ const PROGRAMS = [
   'first-message',
   'heap-check',
   'overload-clients',
+  'phases',
   'ping',
   'pong',
   'publisher',

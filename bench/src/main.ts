@@ -8,6 +8,7 @@ import { runMicro } from './micro-runner.ts';
 import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { overload } from './overload.ts';
+import { distance, phases } from './phases.ts';
 import { prepareReference, REFERENCE_VERSION } from './reference/maven.ts';
 import { writeEverydayChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
@@ -33,6 +34,8 @@ const COMMANDS = {
   sweep: (options: Options) => sweep(ROOT, options),
   overload: (options: Options) => overload(ROOT, options),
   tail: (options: Options) => tail(ROOT, options),
+  phases: (options: Options) => phases(ROOT, options),
+  distance: (options: Options) => distance(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

@@ -9,7 +9,9 @@ export const HELP = `npm run bench -- [options]
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --tail          latency at fixed rates, with snapshots, beside NATS and the reference; --only takes rows, such as cluster.typed or archive
-  --seconds N     how long each run of --tail lasts; default 36
+  --phases        a topic server under full load: cold, warm and after a failover; --only takes 256 or KiB
+  --distance      the same with a delay between the members, and the socket limits of a stock Linux; it needs root
+  --seconds N     how long each run of --tail lasts (default 36), or each window of --phases and --distance (default 10)
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves the reference and the peers out
   --rounds N      how often each is measured
@@ -33,7 +35,19 @@ export interface Options {
   readonly micro: string | undefined;
   readonly chart: string | undefined;
   readonly seconds: number | undefined;
-  readonly command: 'run' | 'tail' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro' | 'sweep' | 'overload';
+  readonly command:
+    | 'run'
+    | 'tail'
+    | 'chart'
+    | 'help'
+    | 'list'
+    | 'docs'
+    | 'node'
+    | 'micro'
+    | 'sweep'
+    | 'overload'
+    | 'phases'
+    | 'distance';
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -55,6 +69,8 @@ export function parseOptions(args: readonly string[]): Options {
       sweep: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
       tail: { type: 'boolean', default: false },
+      phases: { type: 'boolean', default: false },
+      distance: { type: 'boolean', default: false },
       seconds: { type: 'string' },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
@@ -67,11 +83,11 @@ export function parseOptions(args: readonly string[]): Options {
   if (values.record !== undefined && !/^[\w.-]+$/.test(values.record)) {
     throw new Error(`--record must be a name of letters, digits, dots and dashes: ${values.record}`);
   }
-  if (values.seconds !== undefined && !values.tail) {
-    throw new Error(`--seconds needs --tail: ${values.seconds}`);
+  if (values.seconds !== undefined && !(values.tail || values.phases || values.distance)) {
+    throw new Error(`--seconds needs --tail, --phases or --distance: ${values.seconds}`);
   }
   const base = values.quick ? QUICK : FULL;
-  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload', 'tail'] as const;
+  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload', 'tail', 'phases', 'distance'] as const;
   const command = flags.find((flag) => values[flag]) ?? (values.node === undefined ? 'run' : 'node');
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: countOf('--rounds', values.rounds) },

@@ -16,6 +16,7 @@ export type ProgramName =
   | 'sweep'
   | 'duplex'
   | 'turns'
+  | 'phases'
   | 'ping'
   | 'pong'
   | 'circuit'

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program for function-calls.slow.test.ts. Three simulated nodes, in the threads of real ones, answer typed commands.
- * It prints the calls of each function for one command: first with one client, and then beside idle clients and
+ * The program behind ledger.ts. Three simulated nodes, in the threads of real ones, serve one client. It prints what
+ * each stage does for a lone command, for a MiB of a topic under load, and for a lone command beside idle clients and
  * recordings.
  */
-import { readFileSync } from 'node:fs';
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { ClusterClient, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
 import { connect, defineService, table } from '@aeron/cluster/typed';
 import { createIdleStrategy, runAgent, threadPlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import * as v from 'valibot';
-import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
 import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
 import { serviceOfRules } from '../../../packages/cluster/src/typed/service/typed-service.ts';
+import type { Ledger } from './ledger-stages.ts';
+import { startMeters } from './meters.ts';
 import { SleepyWorld } from './sleepy-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
@@ -23,10 +23,12 @@ const IDLE_COUNT = 30;
 const COMMAND_MS = 5;
 /** The followers apply the last commands this much later. */
 const HELD_MS = 55;
-const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
+const LONG_MESSAGE = new Uint8Array(16 * 1024);
+const IN_FLIGHT = 200;
+const LOAD_MIB = 8;
+const MESSAGES_PER_MIB = 64;
 
-const takeCounts = countFunctionCalls((url) => url === import.meta.url);
-const echo = defineService({ version: 1, state: { last: table<Uint8Array, number>() } }).command(
+const echo = defineService({ version: 1, topics: true, state: { last: table<Uint8Array, number>() } }).command(
   'echo',
   v.instance(Uint8Array),
   ({ state }, bytes) => {
@@ -43,9 +45,18 @@ const properties = {
   'aeron.archive.file.sync.level': '1',
   'aeron.archive.protect.recordings': 'true',
   'aeron.archive.max.concurrent.recordings': '100',
-  'aeron.cluster.ingress.channel': 'aeron:udp?term-length=64k',
+  'aeron.cluster.ingress.channel': 'aeron:udp',
+  // The lengths that `serve` has where the system allows long socket buffers.
+  'aeron.term.buffer.length': '4m',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=16m',
+  'aeron.archive.segment.file.length': '32m',
+  'aeron.socket.so_rcvbuf': '4m',
+  'aeron.rcv.initial.window.length': '1m',
+  'aeron.receiver.io.vector.capacity': '16',
 };
 const world = new SleepyWorld(1, properties, true);
+const meters = startMeters(import.meta.url, world.world);
+world.world.network.runLimit = 64;
 
 for (const host of HOSTS) {
   world.world.host(host); // so that their names resolve from the start
@@ -57,12 +68,13 @@ for (const [clusterMemberId, host] of HOSTS.entries()) {
 const options = () => ({ ...world.process('client'), ingressEndpoints, egressChannel: 'aeron:udp?endpoint=client:0' });
 const client = await world.within(10_000, connect(echo, { ...options(), aeron: world.client('client') }));
 const alone = await countCommands();
+const mebibyte = await countLoad();
 const archive = await world.within(1000, ArchiveClient.connect(world.process('a')));
 for (let i = 0; i < IDLE_COUNT; i++) {
-  await world.within(1000, ClusterClient.connect(options()));
+  await world.within(1000, ClusterClient.connect({ ...options(), ingressChannel: 'aeron:udp?term-length=64k' }));
   await world.within(1000, archive.addRecordedPublication('aeron:ipc', 2000 + i));
 }
-console.log(JSON.stringify({ alone, crowded: await countCommands(), errors: world.errors.map(String) }));
+console.log(JSON.stringify({ alone, mebibyte, crowded: await countCommands(), errors: world.errors.map(String) }));
 
 async function startNode(host: string, clusterMemberId: number): Promise<void> {
   const { callingThread: _, ...server } = world.server(host);
@@ -81,24 +93,32 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
 }
 
-async function countCommands(): Promise<Record<string, number>> {
+async function countCommands(): Promise<Ledger> {
   await world.within(1000, client.echo(MESSAGE));
   await world.pass(1000);
-  takeCounts();
+  meters.begin();
   for (let i = 0; i < COMMAND_COUNT; i++) {
     await world.within(COMMAND_MS, client.echo(MESSAGE));
   }
   await world.pass(HELD_MS);
-  const counts = takeCounts();
-  // The bundler puts the path of each file before its code.
-  const bundle = readFileSync(new URL(import.meta.url), 'utf8');
-  const byFunction: Record<string, number> = {};
-  for (const [key, count] of Object.entries(counts)) {
-    const start = bundle.lastIndexOf('\n// ', Number(key.split(':').at(-1))) + '\n// '.length;
-    const name = `${bundle.slice(start, bundle.indexOf('\n', start))} ${key.slice(0, key.lastIndexOf(' '))}`;
-    if (OUR_CODE.test(name)) {
-      byFunction[name] = (byFunction[name] ?? 0) + count / COMMAND_COUNT;
+  return meters.end(COMMAND_COUNT);
+}
+
+async function countLoad(): Promise<Ledger> {
+  const topic = await world.within(1000, client.topic('load'));
+  let leftCount = 0;
+  const loop = async (): Promise<void> => {
+    while (leftCount-- > 0) {
+      await topic.publish(LONG_MESSAGE);
     }
-  }
-  return byFunction;
+  };
+  const publish = async (mib: number): Promise<void> => {
+    leftCount = mib * MESSAGES_PER_MIB;
+    await world.within(10_000, Promise.all(Array.from({ length: IN_FLIGHT }, loop)));
+    await world.pass(HELD_MS);
+  };
+  await publish(LOAD_MIB / 2);
+  meters.begin();
+  await publish(LOAD_MIB);
+  return meters.end(LOAD_MIB);
 }
