@@ -58,6 +58,8 @@ export interface ConsensusView {
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that it has heard lately, and that have caught up. */
   readonly followerIdsInStep: readonly number[];
+  /** On a leader: what the slowest voter that reads the live log has recorded. Infinity if there is none. */
+  readonly slowestVoterPosition: number;
   /** The disks of the voters among them, and of those that catch up with little room. */
   readonly followerDisks: readonly MemberDisk[];
   /** For how long this member has led or followed; 0 during an election. */
@@ -179,6 +181,15 @@ export class ConsensusRules implements ConsensusView {
 
   get followerIdsInStep(): readonly number[] {
     return this.role === 'LEADER' ? followersInStep(this.#member).map(({ memberId }) => memberId) : [];
+  }
+
+  get slowestVoterPosition(): number {
+    const { role } = this.#member;
+    let position = Number.POSITIVE_INFINITY;
+    for (const { confirmedPosition, hasJoined, isCatchingUp } of role.name === 'LEADER' ? role.voters : []) {
+      position = hasJoined && !isCatchingUp ? Math.min(position, confirmedPosition) : position;
+    }
+    return position;
   }
 
   get followerDisks(): readonly MemberDisk[] {

@@ -55,6 +55,7 @@ import type { StartedMember } from './recovery/start-member.ts';
 import { BackupRequests } from './sessions/backup-requests.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import { extensionControl } from './sessions/extension-control.ts';
+import { Pace } from './sessions/pace.ts';
 import { Queries } from './sessions/queries.ts';
 
 const TICK: Input = { type: 'tick' };
@@ -90,6 +91,7 @@ export class ActiveMember {
   readonly #reserve: StorageReserve;
   readonly #now: CycleTime;
   readonly #commitWaitQueue: WaitQueue;
+  readonly #pace = new Pace();
   #nextSampleNs = 0;
 
   /** @param slowJob polls `housekeeping`. The member adds its jobs to the same schedule. */
@@ -345,6 +347,12 @@ export class ActiveMember {
     const { isAppending } = this.view;
     if (isAppending && this.#reserve.isUndecided) {
       this.#reserve.decide(this.#now.ns);
+    }
+    const { commitPosition, slowestVoterPosition } = this.view;
+    const { termBufferLength } = this.#logDependencies.recording.format;
+    if (isAppending && this.#pace.mustWait(this.#now.ns, commitPosition, slowestVoterPosition, termBufferLength)) {
+      this.#clients.ingress.job?.poll();
+      return 0;
     }
     const isOpen = isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
     const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
