@@ -155,6 +155,7 @@ export class ReferenceRules implements ConsensusView {
   readonly isConfigurationCommitted = true;
   readonly followerIdsInStep = [];
   readonly followerDisks = [];
+  readonly slowestVoterPosition = Number.POSITIVE_INFINITY;
   readonly settledMs = 0;
   readonly lastHeardMs = (): number => 0;
   readonly problem = undefined;

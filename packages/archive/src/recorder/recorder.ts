@@ -92,8 +92,9 @@ export class Recorder implements Agent {
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   #lastWatchNs = 0;
   #nextWatchNs = 0;
-  /** The free space that the warning of a low disk has named; undefined while the disk is not low. */
-  #lowUsableBytes: number | undefined;
+  #isSpaceLow = false;
+  /** The free space at which a recording lacked room for its next segment; 0 while the disk is not low. */
+  #shortUsableBytes = 0;
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
@@ -373,7 +374,7 @@ export class Recorder implements Agent {
   #checkDisk(): void {
     const sessions = this.#sessions;
     this.#dependencies.fileIo?.publish();
-    this.#watchSpace(sessions.some((session) => session.writer.isSpaceShort));
+    this.#watchSpace({ isShort: sessions.some((session) => session.writer.isSpaceShort) });
     for (const session of sessions) {
       this.#attempt(() => {
         const segmentFile = session.writer.restoreDeletedSegment();
@@ -390,23 +391,25 @@ export class Recorder implements Agent {
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
-      this.#watchSpace(true);
+      this.#watchSpace({ hasWriteFailed: true });
       this.#lastWatchNs = this.#dependencies.clock.nanoTime();
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
       this.#watchJob.wake();
     }
   }
 
-  /** Warns when space has become low, and when it has recovered. @param isShort whether a recording lacks space. */
-  #watchSpace(isShort: boolean): void {
+  /** Warns when space has become low, and when it has recovered. `isShort`: a recording lacks room for a segment. */
+  #watchSpace({ isShort = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
       // A recording that begins a segment is no longer short of the next one, although nothing was deleted.
-      const isLow = isShort || usableBytes <= Math.max(thresholdBytes, this.#lowUsableBytes ?? 0);
-      if (isLow !== (this.#lowUsableBytes !== undefined)) {
-        this.#lowUsableBytes = isLow ? usableBytes : undefined;
+      const shortBytes = Math.max(this.#shortUsableBytes, isShort ? usableBytes : 0);
+      const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, shortBytes);
+      this.#shortUsableBytes = isLow ? shortBytes : 0;
+      if (isLow !== this.#isSpaceLow) {
+        this.#isSpaceLow = isLow;
         this.#warn({ kind: 'lowSpace', usableBytes, thresholdBytes, isLow });
       }
     });
