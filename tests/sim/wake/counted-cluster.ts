@@ -17,7 +17,8 @@ import { startMeters } from './meters.ts';
 import { SleepyWorld } from './sleepy-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
-const COMMAND_COUNT = 200;
+/** They take more than a second, so a count has the keep-alives of idle clients whenever it begins. */
+const COMMAND_COUNT = 1000;
 const IDLE_COUNT = 30;
 /** A simulated sync takes a millisecond. A wake-up that is lost costs at least 50. */
 const COMMAND_MS = 5;

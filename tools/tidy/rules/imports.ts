@@ -40,6 +40,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/services\/src\/wire\/(encoding|frozen-copier)\.ts$/,
   /^packages\/cluster\/src\/(typed\/state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-pieces|points\/(manifest|part-store)|tools\/restore)\.ts$/,
+  /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];

@@ -78,7 +78,7 @@ const ROUND_TRIPS_PER_PERIOD = 2;
 const MIN_PERIOD_NS = 10_000_000;
 /** A flowing stream has its round trip measured this often. */
 const RTT_INTERVAL_NS = 50_000_000;
-/** A round trip that was measured this long ago gives way to a longer one, because the route may have changed. */
+/** A round trip that was measured this long ago is replaced by a longer one, because the route may have changed. */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
 /** The window must exceed what the path has carried, or the rate could never grow. */
 const PATH_GAIN = 2;
