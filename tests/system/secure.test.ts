@@ -38,9 +38,11 @@ const PAIRS: readonly (readonly [MediaDriverOptions, MediaDriverOptions])[] = [
 let loopback: Loopback;
 const path = (name: string): string => join(loopback.folder, name);
 // Not synchronous: a driver of this thread must go on meanwhile.
-const aeronKey = async (...words: string[]): Promise<string> =>
-  (await promisify(execFile)(process.execPath, [AERON_KEY, ...words, '--peers', 'peers.txt'], { cwd: loopback.folder }))
-    .stdout;
+const aeronKey = async (...words: string[]): Promise<string> => {
+  const peers = words[0] === 'show' ? [] : ['--peers', 'peers.txt'];
+  const options = { cwd: loopback.folder };
+  return (await promisify(execFile)(process.execPath, [AERON_KEY, ...words, ...peers], options)).stdout;
+};
 const keysOf = (name: string) => ({
   securityKeyFile: path(`${name}.key`),
   securityPeersFile: path('peers.txt'),
