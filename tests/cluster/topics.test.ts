@@ -55,7 +55,9 @@ afterAll(async () => {
 });
 
 it('creates, publishes and tails, as text and as JSON', async () => {
-  expect(await tool('create trips --max-age 7d --max-bytes 1g')).toMatch(/^0 TOPIC.*\ntrips +0 +0 +0 B +7 d +1 GiB/);
+  expect(await tool('create trips --max-age 7d --max-bytes 1g --encoding any')).toMatch(
+    /^0 TOPIC.*\ntrips +0 +0 +0 B +7 d +1 GiB/,
+  );
   trips = await client.topic('trips', { maxAge: '7d' });
   expect(await tool('publish trips --key k', 'one\ntwo\u001b[2J\n')).toBe('0 published: count=2 lastOffset=1\n');
   expect(rowsOf(await tool('publish trips {"km":3} --typed --id t --json'))).toMatchObject([{ lastOffset: 2 }]);

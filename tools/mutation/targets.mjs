@@ -42,6 +42,7 @@ export const TEST_PATHS = [
   `${CLUSTER}/topics/store/deliveries.test.ts`,
   `${CLUSTER}/typed/service/rights.test.ts`,
   `${CLUSTER}/typed/service/screening.test.ts`,
+  `${CLUSTER}/typed/service/feeding.test.ts`,
   `${CLUSTER}/typed/service/invalid-input.test.ts`,
   `${CLUSTER}/typed/service/rights-matrix.test.ts`,
 ];

@@ -40,6 +40,7 @@ export {
   type Merged,
   type Named,
   type None,
+  type Outgoing,
   type QueryContext,
   type RangeOf,
   type ReadonlyTable,
@@ -52,12 +53,14 @@ export {
   type TableKey,
   type Tables,
   type TableType,
+  type TopicSchemas,
   table,
   type UpgradeOptions,
   type VersionOptions,
 } from './definition/shape.ts';
 export type { CallOptions, CommandOptions } from './session/calls.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
+export type { FeedOptions } from './topics/feed.ts';
 export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
 export type { Position } from './topics/topic-link.ts';
@@ -93,6 +96,7 @@ export type {
   Removed,
   TopicAccess,
   TopicAction,
+  TopicEncoding,
   TopicInfo,
   TopicRight,
   TopicSettings,

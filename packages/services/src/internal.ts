@@ -34,9 +34,12 @@ export {
   type TableSpecs,
   validate,
 } from './definition/shape.ts';
+export { storedInputOf } from './definition/stored-values.ts';
 export type { CallTransport, Envelope, RequestLimits } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
-export { VERBATIM } from './topics/messages.ts';
+export { recordOf, VERBATIM } from './topics/messages.ts';
+export { differencesOf, settingsOf } from './topics/settings.ts';
+export { refuseUnknown } from './topics/topic-link.ts';
 export {
   BUILT_IN_CALLS,
   type BuiltInCommand,
@@ -51,7 +54,15 @@ export {
   needsFreeDisk,
   resultCodecOf,
 } from './wire/built-in-calls.ts';
-export { CALL_ERRORS, CallError, type CallErrorCode, failure, LONGEST_MESSAGE, messageOf } from './wire/call-error.ts';
+export {
+  CALL_ERRORS,
+  CallError,
+  type CallErrorCode,
+  failure,
+  isRefusalByService,
+  LONGEST_MESSAGE,
+  messageOf,
+} from './wire/call-error.ts';
 export {
   type Damage,
   damageAdvice,
@@ -79,6 +90,7 @@ export {
   decodeRequest,
   endingWith,
   type Failure,
+  type FeedStep,
   type FirstVersion,
   firstVersionFields,
   type HandlerCall,
@@ -112,6 +124,7 @@ export {
   type DecodedRecord,
   decodeRecord,
   encodeRecord,
+  isPackedAt,
   keyHashOf,
   MAX_KEY_LENGTH,
   MAX_RECORD_LENGTH,
@@ -151,12 +164,15 @@ export {
   type ReadResult,
   type RetryPolicy,
   type Run,
+  type SettingOrigins,
   type Settlement,
   type Start,
+  settingEntriesOf,
   type Taken,
   type TakeResult,
   TOPIC_ACTIONS,
   TOPIC_RIGHTS,
+  type TopicEncoding,
   type TopicInfo,
   type TopicName,
   type TopicRight,

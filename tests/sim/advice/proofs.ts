@@ -15,6 +15,7 @@ const by = (path: string, title: string): OtherTest => ({ path, title });
 
 const FILE_DAMAGE = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
 const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
+const VALUES = 'tests/sim/topics/values.slow.test.ts';
 const PIECE_NEEDED = by(FILE_DAMAGE, 'the advised repair brings them back');
 const ALL_NEED_PIECE = by(FILE_DAMAGE, 'go on after a repair of one of them');
 const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
@@ -67,13 +68,15 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
   'cluster/src/service/log-entries.ts': [['shutdown', 'LOG_VERSION']],
   'cluster/src/topics/service/admin-commands.ts': [['grants', HINT]],
   'cluster/src/topics/service/guard.ts': [['grant', ONE_CALL]],
+  'cluster/src/topics/service/topic-settings.ts': [['configure', by(VALUES, 'refuses the other encoding')]],
   'cluster/src/topics/store/topic.ts': [['reset', ONE_CALL]],
   'cluster/src/typed/service/executor.ts': [['set-limit', TABLES_FULL]],
   'driver/src/observe/read-errors.ts': [['list', HINT]],
   'driver/src/security/key-files.ts': [['new', SETTING]],
   'driver/src/security/key-text.ts': [['show', SETTING]],
   'services/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
-  'services/src/topics/topic.ts': [['configure', ONE_CALL]],
+  'services/src/topics/feed.ts': [['reset', by('tests/sim/topics/stages.slow.test.ts', 'until the advised reset')]],
+  'services/src/topics/settings.ts': [['configure', ONE_CALL]],
   'services/src/wire/damage.ts': [
     ['repair', 'MESSAGES_DAMAGED'],
     ['accept-loss', 'MESSAGES_DAMAGED'],

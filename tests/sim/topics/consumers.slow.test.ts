@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Named consumers: one active instance, and shared work. */
-import type { Authenticator } from '@aeron/client/low-level';
-import { follow, range, run, texts } from './stage.ts';
+import { as, authenticator, follow, range, run, texts } from './stage.ts';
 
 describe('a single consumer', () => {
   it('has one active instance, and the next goes on behind the last message that was done', () =>
@@ -218,18 +217,6 @@ describe('shared work', () => {
 });
 
 it('each topic says who may publish, read, consume and manage it', () => {
-  const authenticator = (): Authenticator => {
-    const names = new Map<number, Uint8Array>();
-    return {
-      onConnectRequest: (id, credentials) => void names.set(id, credentials.slice()),
-      onChallengeResponse: () => undefined,
-      onConnectedSession: (session) => void session.authenticate(names.get(session.sessionId) as Uint8Array),
-      onChallengedSession: () => undefined,
-    };
-  };
-  const as = (name: string) => ({
-    credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => Buffer.alloc(0) },
-  });
   return run(
     async ({ client, cluster, connect }) => {
       await client.admin.grant('ann', ['create'], 'pay');

@@ -7,7 +7,7 @@ it('a copy has the keys, headers and values, and goes on after an interruption a
   run(
     async ({ client }) => {
       const schema = v.unknown();
-      const raw = await client.topic('old', { maxAge: '7d' });
+      const raw = await client.topic('old', { maxAge: '7d', encoding: 'any' });
       await (await client.topic('old', { schema })).publish({ amount: 5n }, { key: 'k', headers: { a: 'b' }, id: 'i' });
       await Promise.all(range(1500).map((n) => raw.publish(Uint8Array.of(0xff, n, n >> 8), { key: `k${n}` })));
       const copy = { source: client, target: client, name: 'old', newName: 'new' };

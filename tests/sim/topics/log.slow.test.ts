@@ -9,7 +9,7 @@ const RESERVE_LENGTH = 64 * 1024 ** 2;
 const Trip = v.object({ vehicle: v.string(), km: v.number() });
 
 it('gives a message an offset, a time, a key, an id and headers, and types its value by the schema', () =>
-  run(async ({ client, connect }) => {
+  run(async ({ client, connect, reports }) => {
     const trips = await client.topic('trips', { schema: Trip, maxAge: '7d', maxBytes: '10g' });
     expect(await trips.last()).toBeUndefined();
     const options = { key: 'bus-é', id: 't1', headers: { source: 'depot', empty: '' } };
@@ -24,12 +24,14 @@ it('gives a message an offset, a time, a key, an id and headers, and types its v
       /1 to 255 bytes: key=/,
     );
     await expect(trips.publish({ vehicle: 'a', km: 1 }, { kye: 'a' } as never)).rejects.toThrow(/option=kye/);
-    await expect(client.topic('trips', { maxAge: '7s' })).rejects.toThrow(/maxAgeMs=604800000 given=7000/);
+    await client.topic('trips', { maxAge: '7s' });
+    expect(reports).toEqual([expect.stringMatching(/maxAgeMs=604800000 given=7000/)]);
     await expect(client.topic('a b')).rejects.toThrow(/name=a b/);
     await expect(client.topic('other', { maxAge: '7' })).rejects.toThrow(/maxAge=7/);
     await expect(client.topic('other', { create: false })).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC' });
 
     // A value that another program has published ends the loop, but only after those before it.
+    await trips.configure({ encoding: 'any' });
     await (await client.topic('trips')).publish('junk');
     const loop = follow(() => trips.read());
     expect(await loop.ended).toMatchObject({ code: 'INVALID_VALUE', data: { offset: 1 } });

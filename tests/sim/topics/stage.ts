@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated topic server of three members. `SEED=2` gives other runs, and `TRACE=1` shows what happens. */
+import type { Authenticator } from '@aeron/client/low-level';
 import type { ClusterConnectOptions } from '@aeron/cluster';
 import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/cluster/testing';
 import type { Definition, ServiceClient } from '@aeron/cluster/typed';
@@ -23,6 +24,21 @@ export function run(script: (stage: Stage) => Promise<void>, options: Partial<Se
     await script({ ...simulation, connect, client: await connect(), reports });
   });
 }
+
+/** It takes the credentials of a client for its principal. */
+export const authenticator = (): Authenticator => {
+  const names = new Map<number, Uint8Array>();
+  return {
+    onConnectRequest: (id, credentials) => void names.set(id, credentials.slice()),
+    onChallengeResponse: () => undefined,
+    onConnectedSession: (session) => void session.authenticate(names.get(session.sessionId) as Uint8Array),
+    onChallengedSession: () => undefined,
+  };
+};
+
+export const as = (name: string) => ({
+  credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => Buffer.alloc(0) },
+});
 
 export const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
 

@@ -48,6 +48,8 @@ export interface Execution extends StoredOutcome {
   readonly isRepeated?: boolean;
   /** The leader sends an answer of its own, instead of the outcome that all members store. */
   readonly isAnswered?: boolean;
+  /** The handler has published to a topic that has no room for now. */
+  readonly waitsForRoom?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
   packed?: PackedOutcome;
 }

@@ -108,10 +108,14 @@ export async function createClient<S extends Shape>(
     await transport.close();
   };
   const functions = (kind: 'commands' | 'queries', call: Calls['query']) =>
-    Array.from(rules[kind], ([name, { schema }]) => [
-      name,
-      (input: unknown, options?: CommandOptions) => host.turns.pass(call.call(calls, name, schema, input, options)),
-    ]);
+    Array.from(rules[kind], ([name, { schema }]) => {
+      const send = (input: unknown, options?: CommandOptions) =>
+        host.turns.pass(call.call(calls, name, schema, input, options));
+      if (kind === 'commands') {
+        link.commands.set(send, { name, schema });
+      }
+      return [name, send];
+    });
   return {
     ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
     ...topicMembers(link, rules.events),

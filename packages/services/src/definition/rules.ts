@@ -3,7 +3,7 @@
 import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/core/portable';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/fields.ts';
-import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX } from '../wire/topic-values.ts';
+import { MAX_DURATION_MS, MIN_AGE_MS, PLAIN_NAME, RESERVED_PREFIX, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
 import {
   type IndexSpec,
   isSchema,
@@ -12,6 +12,7 @@ import {
   type ServiceLimits,
   type TableDeclaration,
   type TableSpecs,
+  type TopicSchemas,
   type UpgradeOptions,
   type VersionOptions,
 } from './shape.ts';
@@ -42,6 +43,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
   readonly hasTopics: boolean;
+  readonly publishes: ReadonlyMap<string, TopicSchemas[string]>;
   readonly needsActivation: boolean;
   readonly migrate: ((context: never) => unknown) | undefined;
   readonly previous: Rules | undefined;
@@ -72,6 +74,7 @@ export const NO_RULES: Rules = {
   declaredLimits: new Set(),
   permissions: new Map(),
   hasTopics: false,
+  publishes: new Map(),
   needsActivation: false,
   migrate: undefined,
   previous: undefined,
@@ -80,7 +83,7 @@ export const NO_RULES: Rules = {
 /** @throws ConfigurationError. */
 export function nextRules(
   previous: Rules,
-  options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas> & UpgradeOptions<never>,
+  options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas, TopicSchemas> & UpgradeOptions<never>,
 ): Rules {
   const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
   check(
@@ -96,6 +99,13 @@ export function nextRules(
   check(code === undefined, `this error code is reserved: code=${code}`);
   const name = PERMISSION_NAMES.find((each) => each in events);
   check(name === undefined, `this name of an event is reserved: name=${name}`);
+  const hasTopics = options.topics ?? previous.hasTopics;
+  const publishes = new Map([...previous.publishes, ...Object.entries(options.publishes ?? {})]);
+  for (const [topic, schema] of publishes) {
+    check(hasTopics, `a service that publishes needs topics: true in its definition: topic=${topic}`);
+    check(PLAIN_NAME.accepts(topic), `the name of a topic must have ${TOPIC_NAME_RULE}: topic=${topic}`);
+    check(schema === 'bytes' || isSchema(schema), `expected a Standard Schema, or 'bytes': topic=${topic}`);
+  }
   return {
     ...previous,
     version,
@@ -104,7 +114,8 @@ export function nextRules(
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
     limits: limitsOf(previous.limits, options.limits ?? {}),
     declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
-    hasTopics: options.topics ?? previous.hasTopics,
+    hasTopics,
+    publishes,
     needsActivation: activation === 'manual',
     migrate,
     previous,
@@ -187,7 +198,11 @@ export function versionsOf(rules: Rules): Rules[] {
 
 /** The declarations that decide what an entry of the log does, and who gets an answer. */
 const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
-  commands: ({ commands, hasTopics }) => [...commands.keys(), ...(hasTopics ? ['those for topics'] : [])],
+  commands: ({ commands, hasTopics, publishes }) => [
+    ...commands.keys(),
+    ...(hasTopics ? ['those for topics'] : []),
+    ...Array.from(publishes, ([topic, schema]) => `${schema === 'bytes' ? 'bytes' : 'values'} for the topic ${topic}`),
+  ],
   timers: ({ timers }) => timers.keys(),
   'unique indexes': ({ tables }) =>
     [...tables].flatMap(([table, indexes]) =>

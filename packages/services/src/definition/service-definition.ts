@@ -27,6 +27,7 @@ import type {
   Schemas,
   Shape,
   TableDeclaration,
+  TopicSchemas,
   UpgradeOptions,
   VersionOptions,
 } from './shape.ts';
@@ -38,17 +39,19 @@ export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
   S['errors'],
   Merged<S['timers'], Timers>,
   Merged<S['commands'], Commands>,
-  Merged<S['queries'], Queries>
+  Merged<S['queries'], Queries>,
+  S['topics']
 >;
 
-/** A shape with more tables, events and errors. */
-export type Upgraded<S extends Shape, State, Events, Errors> = Shape<
+/** A shape with more tables, events, errors and topics. */
+export type Upgraded<S extends Shape, State, Events, Errors, Topics = None> = Shape<
   Merged<S['state'], State>,
   Merged<S['events'], Events>,
   Merged<S['errors'], Errors>,
   S['timers'],
   S['commands'],
-  S['queries']
+  S['queries'],
+  Merged<S['topics'], Topics>
 >;
 
 /** The value that the permission for each name gets. */
@@ -150,12 +153,13 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     State extends Record<string, TableDeclaration> = None,
     Events extends Schemas = None,
     Errors extends Schemas = None,
+    Topics extends TopicSchemas = None,
   >(
-    options: VersionOptions<State, Events, Errors> &
+    options: VersionOptions<State, Events, Errors, Topics> &
       UpgradeOptions<
-        Context<NoInfer<Upgraded<S, State, Events, Errors>>> & { readonly previous: ReadonlyTables<S['state']> }
+        Context<NoInfer<Upgraded<S, State, Events, Errors, Topics>>> & { readonly previous: ReadonlyTables<S['state']> }
       >,
-  ): ServiceDefinition<Upgraded<S, State, Events, Errors>> {
+  ): ServiceDefinition<Upgraded<S, State, Events, Errors, Topics>> {
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
@@ -185,6 +189,9 @@ export function defineService<
   State extends Record<string, TableDeclaration> = None,
   Events extends Schemas = None,
   Errors extends Schemas = None,
->(options: VersionOptions<State, Events, Errors>): ServiceDefinition<Shape<State, Events, Errors, None, None, None>> {
+  Topics extends TopicSchemas = None,
+>(
+  options: VersionOptions<State, Events, Errors, Topics>,
+): ServiceDefinition<Shape<State, Events, Errors, None, None, None, Topics>> {
   return new ServiceDefinition(nextRules(NO_RULES, options));
 }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
 import { AeronError, type Duration, type Size } from '@aeron/core/portable';
+import type { MessageHeaders } from '../wire/records.ts';
 
 /** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
 
 /** A row as a table hands it out. */
-export type Frozen<Value> = Value extends Uint8Array | string | number | bigint | boolean
+export type Frozen<Value> = Value extends Uint8Array | Date | string | number | bigint | boolean
   ? Value
   : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
 
@@ -28,7 +29,9 @@ export interface Bounds<Value> {
 export type IndexField<Row> = unknown extends Row
   ? string
   : {
-      [Name in keyof Row & string]: NonNullable<Row[Name]> extends TableKey | boolean ? Name | `-${Name}` : never;
+      [Name in keyof Row & string]: NonNullable<Row[Name]> extends TableKey | boolean | Date
+        ? Name | `-${Name}`
+        : never;
     }[keyof Row & string];
 
 /** The types of the values of these fields. */
@@ -36,7 +39,7 @@ export type FieldValues<Row, Fields extends readonly string[]> = {
   readonly [At in keyof Fields]: (Fields[At] extends `-${infer Name}` ? Name : Fields[At]) extends infer Name extends
     keyof Row
     ? NonNullable<Row[Name]>
-    : TableKey | boolean;
+    : TableKey | boolean | Date;
 };
 
 /** The values of the first fields of an index, and the bounds for the field that follows them. */
@@ -134,6 +137,7 @@ export interface Shape<
   Timers = unknown,
   Commands = unknown,
   Queries = unknown,
+  Topics = unknown,
 > {
   readonly state: State;
   readonly events: Events;
@@ -141,6 +145,7 @@ export interface Shape<
   readonly timers: Timers;
   readonly commands: Commands;
   readonly queries: Queries;
+  readonly topics: Topics;
 }
 
 /** A record without names. */
@@ -173,6 +178,15 @@ export type Named<Schemas, Rest extends unknown[] = []> = {
   [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>, ...Rest];
 }[keyof Schemas];
 
+/** One of the topics that a service declares, a value for it, and what can be sent with that. */
+export type Outgoing<Topics> = {
+  [Name in keyof Topics]: [
+    topic: Name,
+    value: Topics[Name] extends Schema ? InputOf<Topics[Name]> : Uint8Array | string,
+    options?: { readonly key?: string | undefined; readonly headers?: MessageHeaders | undefined },
+  ];
+}[keyof Topics];
+
 /** The context of a permission. */
 export interface CallerContext<S extends Shape> {
   readonly state: ReadonlyTables<S['state']>;
@@ -197,6 +211,8 @@ export interface Context<S extends Shape> {
   readonly nowMs: number;
   /** Appends an event for consumers. Workers get the events of one `key` in their order, and one at a time. */
   readonly emit: (...event: Named<S['events'], [options?: { readonly key?: string | undefined }]>) => void;
+  /** Appends a message to a topic that the service names in `publishes`. */
+  readonly publish: (...message: Outgoing<S['topics']>) => void;
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
   /** Schedules a timer: `after(1000).expire(id)`. That returns an id for `cancel`. */
@@ -213,8 +229,8 @@ export interface Context<S extends Shape> {
  */
 export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /**
-   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer
-   * 20. Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
+   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event, a
+   * message or a timer 20. Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
    */
   readonly maxWork: number;
   /** How long an idempotency key is sure to hold; default 2 minutes. */
@@ -268,8 +284,11 @@ export interface DiskLimits {
 /** Schemas by name. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
+/** What the messages of each topic are: values of a schema, or bytes. */
+export type TopicSchemas = Readonly<Record<string, Schema | 'bytes'>>;
+
 /** The declarations of a version, besides its handlers. */
-export interface VersionOptions<State, Events, Errors> {
+export interface VersionOptions<State, Events, Errors, Topics = None> {
   /** A whole number from 1 on. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
   readonly version: number;
   /** The tables. */
@@ -287,6 +306,11 @@ export interface VersionOptions<State, Events, Errors> {
   };
   /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
   readonly topics?: boolean;
+  /**
+   * The topics that `publish` takes in a handler. They exist as soon as this version begins, and belong to the members.
+   * It needs `topics: true`.
+   */
+  readonly publishes?: Topics;
 }
 
 /** The options of `upgrade()` that `defineService()` lacks. */

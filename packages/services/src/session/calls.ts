@@ -2,6 +2,7 @@
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
 import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/core/portable';
 import { type Schema, validate } from '../definition/shape.ts';
+import { storedInputOf } from '../definition/stored-values.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
@@ -9,6 +10,7 @@ import {
   COMMAND,
   decodeAnswer,
   decodeRequest,
+  type FeedStep,
   HELLO,
   isList,
   MAX_LIST_LENGTH,
@@ -164,12 +166,12 @@ export class Calls {
     name: string,
     schema: Schema | undefined,
     input: unknown,
-    options: CommandOptions = {},
+    options: CommandOptions & { readonly step?: FeedStep } = {},
     pinned?: Caller,
   ): Promise<unknown> {
-    const { idempotencyKey = null, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
+    const { idempotencyKey = null, step, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
-    let plain = schema === undefined ? input : checkedInput(name, schema, input);
+    let plain = schema === undefined ? input : checkedInput(name, schema, input, idempotencyKey);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
@@ -196,6 +198,7 @@ export class Calls {
         secret: caller.secret,
         oldestPendingId: this.#oldestPendingId,
         idempotencyKey,
+        step,
         name,
         traceparent,
         input: plain,
@@ -323,9 +326,16 @@ function detached(plain: unknown): unknown {
   return plain === undefined ? undefined : decode(Buffer.from(encode(plain)));
 }
 
-/** The input is sent as given, because the server's schema transforms it itself. The result shares its bytes. */
-function checkedInput(name: string, schema: Schema, input: unknown): unknown {
+/**
+ * The result shares the bytes of the input.
+ *
+ * @param idempotencyKey undefined for a query, whose input is not stored, and so is sent as given.
+ */
+function checkedInput(name: string, schema: Schema, input: unknown, idempotencyKey?: string | null): unknown {
   try {
+    if (idempotencyKey !== undefined) {
+      return storedInputOf(schema, input, 'input', idempotencyKey !== null);
+    }
     validate(schema, input, 'input');
     return copier.copy(input, 'input', MAX_VALUE_LENGTH);
   } catch (error) {

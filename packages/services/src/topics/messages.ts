@@ -2,11 +2,11 @@
 /** Messages as applications see them, and how their values become records and back. */
 
 import { type Schema, validate } from '../definition/shape.ts';
+import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import { isName } from '../wire/fields.ts';
-import { FrozenCopier } from '../wire/frozen-copier.ts';
 import {
   type DecodedRecord,
   encodeRecord,
@@ -20,8 +20,8 @@ import {
 } from '../wire/records.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 
-const copier = new FrozenCopier('request');
 const LONE_SURROGATE = /\p{Cs}/u;
+const RAW_VALUE = 'value, which was published as bytes';
 
 /** What every message has besides its contents. */
 export interface MessageFacts {
@@ -79,7 +79,7 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
       value = { key, id, headers, value: bytes, isPacked };
     } else if (schema !== undefined) {
       try {
-        value = validate(schema, isPacked ? unpackedValue(bytes) : bytes, 'value');
+        value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
       } catch (cause) {
         const advice = `To pass over it, go on from { offset: ${offset + 1} }`;
         const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${messageOf(cause)}. ${advice}`;
@@ -104,12 +104,22 @@ function unpackedValue(bytes: Uint8Array): unknown {
   return value;
 }
 
-/** The record has a copy of the value. @throws CallError INVALID_INPUT. */
-export function recordOf(schema: Schema | undefined, given: unknown, { key, id, headers }: MessageOptions): Buffer {
+/**
+ * The record has a copy of the value.
+ *
+ * @param isTraced false on the members, whose spans differ.
+ * @throws CallError INVALID_INPUT.
+ */
+export function recordOf(
+  schema: Schema | undefined,
+  given: unknown,
+  { key, id, headers }: MessageOptions,
+  isTraced = true,
+): Buffer {
   if (schema === VERBATIM) {
     return Buffer.from(plainBytes(given));
   }
-  const traceparent = activeTraceparent();
+  const traceparent = isTraced ? activeTraceparent() : undefined;
   const record = encodeRecord({
     key: key === undefined ? key : shortText('key', key),
     id: id === undefined ? id : shortText('id', id),
@@ -136,16 +146,15 @@ function plainBytes(value: unknown): Uint8Array {
   return value instanceof Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
 }
 
-/** The value is sent as given, because the schema of each consumer transforms it. */
-function packedBytes(schema: Schema, value: unknown): Uint8Array {
+function packedBytes(schema: Schema, given: unknown): Uint8Array {
   try {
-    validate(schema, value, 'value');
+    const value = storedValueOf(schema, given, MAX_RECORD_LENGTH);
     if (value === undefined) {
       throw new Error(
         'a message needs a value: value=undefined. For an empty message, publish null with a schema that accepts it',
       );
     }
-    return encode(copier.copy(value, 'value', MAX_RECORD_LENGTH));
+    return encode(value);
   } catch (error) {
     throw invalid(messageOf(error), (error as Error | undefined)?.cause);
   }

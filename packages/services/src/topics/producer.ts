@@ -7,6 +7,7 @@
 import { fail } from '@aeron/core/portable';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
+import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';
 import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
@@ -37,6 +38,8 @@ interface Batch {
   readonly entries: Entry[];
   length: number;
   readonly maxLength: number;
+  /** A topic refuses a batch as a whole, so a message with the wrong encoding must not share one with others. */
+  readonly isPacked: boolean;
   attemptCount: number;
   /** Until when its callers wait, if they wait longer than the default. Otherwise it is 0. */
   deadlineMs: number;
@@ -83,8 +86,9 @@ export class Producer {
   #add(entry: Entry, deadlineMs: number): void {
     const last = this.#queue.at(-1);
     const { length } = entry.record;
+    const isPacked = isPackedAt(entry.record, 0);
     if (
-      last !== undefined &&
+      last?.isPacked === isPacked &&
       last.length + length <= last.maxLength &&
       last.entries.length < MAX_BATCH_COUNT &&
       (last.deadlineMs === 0) === (deadlineMs === 0)
@@ -93,7 +97,8 @@ export class Producer {
       last.entries.push(entry);
       last.length += length;
     } else {
-      this.#queue.push({ entries: [entry], length, maxLength: this.#link.publishLength, attemptCount: 0, deadlineMs });
+      const maxLength = this.#link.publishLength;
+      this.#queue.push({ entries: [entry], length, maxLength, isPacked, attemptCount: 0, deadlineMs });
     }
     if (!this.#isWaiting) {
       this.#isWaiting = true;

@@ -50,7 +50,7 @@ interface Fetched {
 export type Portions<Item> = (messages: MessageFacts[]) => readonly Item[];
 
 /** Reads one stretch of a topic. */
-class Cursor {
+export class Cursor {
   readonly #source: Source;
   readonly #plan: Omit<ReadPlan, 'end'>;
   readonly #holder: { readonly consumer: string | null; readonly epoch: number };

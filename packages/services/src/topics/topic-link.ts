@@ -3,6 +3,7 @@
  * What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does.
  */
 import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
+import type { Schema } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
 import {
@@ -55,6 +56,8 @@ export class TopicLink {
   readonly batchLength: number;
   /** Each gives the cluster what it has yet to learn. */
   readonly beforeClose = new Set<() => Promise<unknown>>();
+  /** The commands of the service, by the functions that the client has for them. */
+  readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
   loopCount = 0;
   /** The cluster frees the names of a session that has ended. */

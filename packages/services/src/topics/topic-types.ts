@@ -3,7 +3,8 @@
 import type { Duration, Size } from '@aeron/core/portable';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
-import type { ConsumerInfo, TopicAccess, TopicInfo } from '../wire/topic-values.ts';
+import type { ConsumerInfo, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
+import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { Position } from './topic-link.ts';
@@ -19,16 +20,23 @@ export interface TopicSettingsOptions {
   readonly keepUnread?: boolean | undefined;
   /** How long an id is sure to remove duplicates; default 2 minutes. */
   readonly duplicateWindow?: Duration | undefined;
+  /** The topic refuses other messages, which its readers could not decode. Default: that of the first message. */
+  readonly encoding?: TopicEncoding | undefined;
   /** Who may do what. A list that is left out stays as it is, and null removes one. */
   readonly access?: TopicAccess | undefined;
 }
 
 /** The options of `client.topic`. */
-export interface TopicOptions<S extends Schema | undefined = undefined> extends TopicSettingsOptions, CallOptions {
+export interface TopicOptions<S extends Schema | undefined = undefined>
+  extends Omit<TopicSettingsOptions, 'encoding'>,
+    CallOptions {
   /**
    * Checks the values that this client publishes and reads, and gives them their type. Without it, values are bytes.
+   * The topic stores the output of the schema.
    */
   readonly schema?: S;
+  /** As for `configure`. With a schema, the default is `values`. Null leaves it to others. */
+  readonly encoding?: TopicEncoding | null | undefined;
   /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
   /**
@@ -183,6 +191,14 @@ export interface Topic<Output = Buffer, Input = Uint8Array | string>
    * @throws CallError. If its `outcome` is `unknown`, publish the message again with the same `id`.
    */
   publish(value: Input, options?: PublishOptions): Promise<Published>;
+  /**
+   * Calls a command of this client's service with the value of each message, in their order, and exactly once:
+   * `orders.feed('intake', client.place)`. One instance is active, and the others wait. It goes on through failovers
+   * and restores, and resolves when the signal has fired or the client is closed.
+   *
+   * @throws CallError if the command can't run for a message, whose offset is then in `data`. That message is not done.
+   */
+  feed(consumer: string, command: (input: Output) => Promise<unknown>, options?: FeedOptions<Output>): Promise<void>;
 }
 
 /** A message of a topic, as a loop gets it. */
@@ -191,10 +207,10 @@ export type Message<Value = Buffer> = Stored<Contents<Value>>;
 /** The calls of a client for the topics of a service that has them. */
 export interface TopicCalls {
   /**
-   * Opens a topic, and creates it if it does not exist.
+   * Opens a topic, and creates it if it does not exist. A setting applies unless an operator has configured it, or
+   * another program has asked to keep more. Otherwise the client's `errorHandler` gets a warning.
    *
-   * @throws CallError INVALID_INPUT if it exists with other settings than those that are given; UNKNOWN_TOPIC;
-   * FORBIDDEN.
+   * @throws CallError UNKNOWN_TOPIC; FORBIDDEN.
    */
   topic<S extends Schema | undefined = undefined>(
     name: string,

@@ -4,29 +4,23 @@
 import { isSchema, type Schema } from '../definition/shape.ts';
 import { type CallOptions, invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
-import { isName } from '../wire/fields.ts';
 import {
   type ConsumerInfo,
   deadLetterTopicOf,
   EVENTS_TOPIC,
-  MAX_ACCESS_COUNT,
   MAX_FILTER_COUNT,
-  MIN_AGE_MS,
-  MIN_TOPIC_LENGTH,
   type OpenedTopic,
   PLAIN_NAME,
-  TOPIC_ACTIONS,
   TOPIC_NAME,
   TOPIC_NAME_RULE,
-  type TopicAccess,
   type TopicInfo,
-  type TopicSettings,
 } from '../wire/topic-values.ts';
+import { type FeedOptions, feed } from './feed.ts';
 import { decodeEvent, type MessageFacts, recordOf, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
+import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
 import {
-  boundedBytes,
   boundedMs,
   countOf,
   hasCode,
@@ -48,7 +42,6 @@ import type {
 import { Worker } from './worker.ts';
 
 const MAX_CONCURRENCY = 10_000;
-const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'access'];
 const CALL_NAMES = ['signal', 'timeoutMs'];
 const PUBLISH_NAMES = ['key', 'id', 'headers', ...CALL_NAMES];
 const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
@@ -131,6 +124,12 @@ class TopicHandle {
       handle,
     });
     await worker.run();
+  }
+
+  async feed(consumer: string, command: unknown, options: FeedOptions<unknown> = {}): Promise<void> {
+    refuseUnknown('feed', options, ['from', 'onRefused', 'signal']);
+    requireName('consumer', consumer);
+    await feed(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
   }
 
   async last(options?: CallOptions): Promise<MessageFacts | undefined> {
@@ -239,58 +238,6 @@ function newConsumerStart(link: TopicLink, from: Position = 'start') {
   return start;
 }
 
-function settingsOf({
-  maxAge,
-  maxBytes,
-  keepUnread,
-  duplicateWindow,
-  access,
-}: TopicSettingsOptions): Partial<TopicSettings> {
-  if (keepUnread !== undefined && typeof keepUnread !== 'boolean') {
-    throw invalid(`expected true or false: keepUnread=${keepUnread}`);
-  }
-  return {
-    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : boundedMs('maxAge', maxAge, MIN_AGE_MS) }),
-    ...(maxBytes !== undefined && {
-      maxBytes: maxBytes === null ? null : boundedBytes('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
-    }),
-    ...(keepUnread !== undefined && { keepUnread }),
-    ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
-    ...(access !== undefined && { access: accessOf(access) }),
-  };
-}
-
-function accessOf(access: TopicAccess): TopicAccess {
-  refuseUnknown('access', access, TOPIC_ACTIONS);
-  const lists = Object.entries(access).filter(([, callers]) => callers !== undefined);
-  for (const [action, callers] of lists) {
-    if (callers !== null && !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isName))) {
-      throw invalid(
-        `expected a list of at most ${MAX_ACCESS_COUNT} names of keys, or null: access.${action}=${callers}`,
-      );
-    }
-  }
-  return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
-}
-
-/** A program that only uses a topic must not change what is deleted, or who gets in, by a typing error. */
-function requireSameSettings(info: TopicInfo, { access = {}, ...wanted }: Partial<TopicSettings>): void {
-  const pairs = [
-    ...Object.entries(wanted).map(([name, value]) => [name, value, info[name as keyof TopicInfo]]),
-    ...Object.entries(access).map(([action, callers]) => [
-      `access.${action}`,
-      callers,
-      info.access[action as keyof TopicAccess] ?? null,
-    ]),
-  ];
-  const [name, given, found] = pairs.find(([, a, b]) => JSON.stringify(a) !== JSON.stringify(b)) ?? [];
-  if (name !== undefined) {
-    const facts = `topic=${info.name} ${name}=${JSON.stringify(found)} given=${JSON.stringify(given)}`;
-    const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
-    throw invalid(`the topic exists with other settings: ${facts}. ${advice}`);
-  }
-}
-
 /** A program must not send its messages to a stranger who has merely been the first to use the name. */
 function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
@@ -319,7 +266,8 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
     if (schema !== undefined && !isSchema(schema)) {
       throw invalid(`expected a Standard Schema, such as one of Valibot or Zod: topic=${name} type=${typeof schema}`);
     }
-    const settings = settingsOf(options);
+    const { encoding = schema !== undefined && PLAIN_NAME.accepts(name) ? 'values' : null } = options;
+    const settings = settingsOf({ ...options, encoding: encoding ?? undefined });
     const opened = await link.query('aeron.topic', { topic: name }, { signal, timeoutMs }).catch((error) => {
       // Only the cluster creates the topics for events and dead letters.
       if (!(create && PLAIN_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
@@ -328,7 +276,7 @@ export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknow
       return link.command('aeron.create', { topic: name, settings }, { signal, timeoutMs });
     });
     requireOwner(opened, { owner, create, access: options.access });
-    requireSameSettings(opened.info, settings);
+    await declare(link, opened, settings, { signal, timeoutMs });
     return new TopicHandle(link, name, schema, producerOf);
   };
   return {

@@ -44,6 +44,7 @@ import {
   type Removed,
   type Start,
   TOPIC_ACTIONS,
+  TOPIC_ENCODINGS,
   TOPIC_NAME,
   TOPIC_PATTERN,
   TOPIC_RIGHTS,
@@ -113,6 +114,7 @@ const SETTINGS: Field<Partial<TopicSettings>> = someOf({
   maxBytes: orNull(between(MIN_TOPIC_LENGTH)),
   keepUnread: FLAG,
   duplicateWindowMs: DURATION,
+  encoding: oneOf(...TOPIC_ENCODINGS),
   access: someOf(Object.fromEntries(TOPIC_ACTIONS.map((action) => [action, CALLERS]))),
 });
 
@@ -122,7 +124,7 @@ const OF_CONSUMER = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
 const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxLength: COUNT };
 const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
 
-const OPENED = plain<OpenedTopic>('`{ info, ownership }`, where `info` is a `TopicInfo`');
+const OPENED = plain<OpenedTopic>('`{ info, ownership, setBy? }`, where `info` is a `TopicInfo`');
 const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
 
 export const BUILT_IN_CALLS = {
@@ -167,7 +169,7 @@ export const BUILT_IN_CALLS = {
     fields: { id: COUNT, version: COUNT },
     result: NOTHING,
     right: 'admin',
-    grows: ['tableMemoryLength', 'eventDiskLength'],
+    grows: ['tableMemoryLength', 'eventDiskLength', 'topicDiskLength'],
     work: 0,
   },
   setLimit: {
@@ -190,7 +192,16 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.configure': {
     kind: 'command',
-    doc: 'Changes the settings that are given.',
+    doc: 'Changes the settings that are given. From then on, `aeron.declare` leaves them alone.',
+    fields: { ...OF_TOPIC, settings: SETTINGS },
+    result: plain<TopicInfo>('a `TopicInfo`'),
+    right: 'manage',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.declare': {
+    kind: 'command',
+    doc: 'Takes the settings that a program wants, where nobody has chosen any, or they keep more than those of other programs.',
     fields: { ...OF_TOPIC, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     right: 'manage',
@@ -208,7 +219,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.publish': {
     kind: 'command',
-    doc: 'Appends a batch of records.',
+    doc: 'Appends a batch of records, which must have the encoding of the topic.',
     fields: { ...OF_TOPIC, records: BYTES },
     result: PUBLISH_RESULT,
     right: 'publish',

@@ -26,7 +26,7 @@ export const CALL_ERRORS = {
   BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
   INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
   FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
-  OUT_OF_ORDER: 'A later publish of this client has been applied already.',
+  OUT_OF_ORDER: 'A later publish of this client has been applied already, or a fed message is not the next one.',
   HISTORY_CHANGED:
     'The cluster was restored or founded anew while the call waited, or it lacks the messages before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
@@ -40,6 +40,11 @@ export const CALL_ERRORS = {
 
 /** A code of the layer itself. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
+
+/** Whether the code is the service's own answer to a valid command. A fed message that gets it is done. */
+export function isRefusalByService(code: string): boolean {
+  return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
+}
 
 /** A call has failed. */
 export class CallError<Code extends string = string, Data = unknown> extends Error {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** MessagePack, with one extension for bigint. The only file that knows the library. */
+/** MessagePack, with its timestamps for dates, and one extension for bigint. The only file that knows the library. */
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 import { skipPackedValues } from './scanning.ts';

@@ -9,8 +9,9 @@
  */
 
 import { BUILT_IN_CALLS } from './built-in-calls.ts';
-import { COUNT, type Field, field, isCount, isName, NAME, orNull } from './fields.ts';
+import { COUNT, type Field, field, isCount, isName, mapOf } from './fields.ts';
 import { skipPackedValues } from './scanning.ts';
+import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
 import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
@@ -52,12 +53,24 @@ export interface HandlerCall {
   readonly input: unknown;
 }
 
+/** The command is the effect of a message, and moves a single consumer past that message. See ADR 274. */
+export interface FeedStep {
+  readonly topic: string;
+  readonly consumer: string;
+  readonly epoch: number;
+  /** The command runs only if the consumer is at this offset. */
+  readonly from: number;
+  readonly to: number;
+}
+
 export interface Command extends HandlerCall {
   readonly type: typeof COMMAND;
   readonly callerId: number;
   readonly secret: number;
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
+  /** It takes the place of the key, because it is another way to run a command once. */
+  readonly step?: FeedStep | undefined;
 }
 
 export interface Query extends HandlerCall {
@@ -163,11 +176,16 @@ export const REQUEST_NAMES = {
 const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
   Array.isArray(value) ? value.length === 2 && isName(value[0]) && isTraceparent(value[1]) : isName(value),
 );
+const STEP = mapOf({ topic: TOPIC_NAME, consumer: PLAIN_NAME, epoch: COUNT, from: COUNT, to: COUNT });
+const KEY_OR_STEP = field(
+  'nil, an idempotency key, or the step of a feed',
+  (value) => value === null || isName(value) || (STEP.accepts(value) && value.from < value.to),
+);
 const INPUT = field('any value, or none', () => true);
 
 /** The fields after the type, by type. A further field could carry junk into the log, so it is refused. */
 const FIELDS = new Map<unknown, readonly Field[]>([
-  [COMMAND, [COUNT, COUNT, COUNT, COUNT, orNull(NAME), CALL_NAME, INPUT]],
+  [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
   [QUERY, [COUNT, CALL_NAME, INPUT]],
   ...Object.entries(REQUEST_NAMES).map(
     ([type, name]) => [Number(type), Object.values(BUILT_IN_CALLS[name].fields)] as const,
@@ -205,7 +223,7 @@ type RequestFields =
       callerId: number,
       secret: number,
       oldestPendingId: number,
-      idempotencyKey: string | null,
+      keyOrStep: string | FeedStep | null,
       name: CallName,
       input?: unknown,
     ]
@@ -223,10 +241,12 @@ export function decodeRequest(message: unknown): Request | undefined {
   switch (message[0]) {
     case COMMAND: {
       // Unlike an array pattern, this needs no iterator. Each command passes here on each member.
-      const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: idempotencyKey, 6: called, 7: input } = message;
+      const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
+      const idempotencyKey = typeof once === 'string' ? once : null;
+      const step = typeof once === 'string' || once === null ? undefined : once;
       const name = typeof called === 'string' ? called : called[0];
       const traceparent = typeof called === 'string' ? undefined : called[1];
-      return { type: COMMAND, id, callerId, secret, oldestPendingId, idempotencyKey, name, traceparent, input };
+      return { type: COMMAND, id, callerId, secret, oldestPendingId, idempotencyKey, step, name, traceparent, input };
     }
     case QUERY: {
       const [type, id, called, input] = message;
@@ -255,8 +275,11 @@ export function decodeRequest(message: unknown): Request | undefined {
 export function requestFields(request: Request): RequestFields {
   switch (request.type) {
     case COMMAND: {
-      const { type, id, callerId, secret, oldestPendingId, idempotencyKey, input } = request;
-      return endingWith([type, id, callerId, secret, oldestPendingId, idempotencyKey, callNameOf(request)], input);
+      const { type, id, callerId, secret, oldestPendingId, idempotencyKey, step, input } = request;
+      return endingWith(
+        [type, id, callerId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(request)],
+        input,
+      );
     }
     case QUERY:
       return endingWith([QUERY, request.id, callNameOf(request)], request.input);

@@ -18,7 +18,7 @@ const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
 /** Added to the hash, so that 0, an empty text and an empty object differ. */
-const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
+const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9, date: 10 };
 const float = new DataView(new ArrayBuffer(8));
 /**
  * Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row.
@@ -38,6 +38,7 @@ const HEAP = {
   /** Between the slot of a name that other rows have too, and a hidden class of its own. */
   property: 40,
   bytes: 256,
+  date: 112,
 } as const;
 /**
  * V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive.
@@ -46,6 +47,11 @@ const MIN_SLICE_LENGTH = 13;
 /** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
+
+/** Not `instanceof`: a test runner has more than one Date. */
+export function isDate(value: unknown): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
+}
 
 function shared(text: string, hash: number): string {
   const slot = hash & (sharedTexts.length - 1);
@@ -62,9 +68,9 @@ function detached(text: string): string {
 
 /**
  * What a copy is for. Each does only the work that its purpose needs.
- * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes, its outermost object is
- *   not frozen, which tells that it must be copied again for a handler.
- * - `handler`: code of the user gets it, so it is frozen and has its own bytes.
+ * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes or a date, its outermost
+ *   object is not frozen, which tells that it must be copied again for a handler.
+ * - `handler`: code of the user gets it, so it is frozen and has its own bytes and dates.
  * - `result`: it has a hash, and is encoded or dropped before other code runs. So it shares the bytes of the original.
  * - `request`: the same without a hash.
  */
@@ -78,8 +84,8 @@ export class FrozenCopier {
   heapLength = 0;
   /** Does not depend on the order of properties. It covers long texts and bytes only if the purpose has a hash. */
   hash = 0;
-  /** Bytes can't be frozen, so whoever hands out such a value must copy it. */
-  hasBytes = false;
+  /** Bytes and dates can't be frozen, so whoever hands out such a value must copy it. */
+  isMutable = false;
   #maxLength = 0;
   #what = '';
   readonly #isForKeeping: boolean;
@@ -102,7 +108,7 @@ export class FrozenCopier {
     this.length = 0;
     this.heapLength = 0;
     this.hash = 0;
-    this.hasBytes = false;
+    this.isMutable = false;
     this.#maxLength = maxLength;
     this.#what = what;
     return value === undefined ? value : (this.#value(value, 0) as Value);
@@ -158,7 +164,7 @@ export class FrozenCopier {
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);
-      this.hasBytes = true;
+      this.isMutable = true;
       this.heapLength += HEAP.bytes + value.length;
       if (this.#isHashed) {
         const hashOfBytes = value.length > MAX_LOOP_LENGTH ? crc32(value) : fnv1a(0, value);
@@ -169,9 +175,24 @@ export class FrozenCopier {
     // Not a comparison with Object.prototype: a test runner has more than one.
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
-      throw this.#notPlain(value.constructor?.name);
+      if (!isDate(value)) {
+        throw this.#notPlain(value.constructor?.name);
+      }
+      return this.#date(value.getTime());
     }
     return this.#record(value as Record<string, unknown>, depth);
+  }
+
+  /** Always a new one, because the encoder knows only the dates of its own realm. */
+  #date(timeMs: number): Date {
+    if (Number.isNaN(timeMs)) {
+      throw this.#refusal('a Date is invalid');
+    }
+    this.#count(HEADER_LENGTH);
+    this.isMutable = true;
+    this.heapLength += HEAP.date;
+    this.hash = mix(this.hash, TAGS.date);
+    return new Date(this.#number(timeMs));
   }
 
   #record(value: Record<string, unknown>, depth: number): unknown {
@@ -204,7 +225,7 @@ export class FrozenCopier {
   }
 
   #finished(copy: object, depth: number): unknown {
-    return this.#isPassing || (this.#isForKeeping && this.hasBytes && depth === 1) ? copy : Object.freeze(copy);
+    return this.#isPassing || (this.#isForKeeping && this.isMutable && depth === 1) ? copy : Object.freeze(copy);
   }
 
   #number(value: number): number {
@@ -259,7 +280,7 @@ export class FrozenCopier {
     const advice =
       type === 'Promise'
         ? 'a handler must not be async'
-        : 'use null, boolean, number, string, bigint, Uint8Array, arrays and plain objects';
+        : 'use null, boolean, number, string, bigint, Date, Uint8Array, arrays and plain objects';
     return this.#refusal(`it is not plain data: type=${type}; ${advice}`);
   }
 

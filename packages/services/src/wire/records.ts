@@ -191,6 +191,11 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
   return copy;
 }
 
+/** Whether the value of the record is MessagePack. */
+export function isPackedAt(records: Uint8Array, start: number): boolean {
+  return (records[start + 3] as number) >= 0x80;
+}
+
 /** A view of the id's bytes. As texts, different ids could look alike. */
 export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefined {
   const length = records[start + 7] as number;

@@ -74,6 +74,11 @@ export interface Removed {
   readonly grantCount: number;
 }
 
+export const TOPIC_ENCODINGS = ['values', 'bytes', 'any'] as const;
+
+/** What a topic takes: the values of programs that have a schema, the bytes of those that have none, or both. */
+export type TopicEncoding = (typeof TOPIC_ENCODINGS)[number];
+
 /** The settings of a topic, as the cluster has them. */
 export interface TopicSettings {
   /** Messages are deleted at this age, or up to a sixteenth later. Null: they never get too old. */
@@ -84,7 +89,21 @@ export interface TopicSettings {
   readonly keepUnread: boolean;
   /** How long the id of a message is sure to remove duplicates. */
   readonly duplicateWindowMs: number;
+  /** Null until it is set, or the first message decides it. */
+  readonly encoding: TopicEncoding | null;
   readonly access: TopicAccess;
+}
+
+/**
+ * Who has chosen each setting, by the names of `settingEntriesOf`: a program when it opened the topic, or an operator
+ * with `configure`. The others have their defaults.
+ */
+export type SettingOrigins = Readonly<Partial<Record<string, 'program' | 'operator'>>>;
+
+/** Each access list counts as a setting of its own, with a name such as `access.read`. */
+export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettings>): [name: string, value: unknown][] {
+  const lists = Object.entries(access).map(([action, callers]): [string, unknown] => [`access.${action}`, callers]);
+  return [...Object.entries(others), ...lists];
 }
 
 /** A topic as it is now. */
@@ -113,6 +132,8 @@ export interface OpenedTopic {
    * - `foreign`: any other topic of another client.
    */
   readonly ownership: 'trusted' | 'contested' | 'foreign';
+  /** Only for a caller that may manage the topic, and has not just created it. */
+  readonly setBy?: SettingOrigins;
 }
 
 /** A named consumer as it is now. */

@@ -39,6 +39,13 @@ describe('frozen copies', () => {
     expect(roundTrip(frozenCopy(value))).toEqual(value);
   });
 
+  it('keep dates, also the earliest and the latest', () => {
+    const value = [0, -1, 1, 1e12 + 1, -1e12 - 999, 8.64e15, -8.64e15].map((timeMs) => new Date(timeMs));
+    expect(roundTrip(frozenCopy(value))).toEqual(value);
+    const copier = new FrozenCopier('state');
+    expect(new Set([...value, 0].map((each) => frozenCopy([each], copier) && copier.hash)).size).toBe(value.length + 1);
+  });
+
   it('of different types have different hashes', () => {
     const copier = new FrozenCopier('state');
     const values = [0, -1, -2, -3, -4, '', 'a', true, false, null, [], {}, Uint8Array.of(), Uint8Array.of(97), 1n, '1'];
@@ -48,7 +55,7 @@ describe('frozen copies', () => {
   const cycle: unknown[] = [];
   cycle.push(cycle);
   it.each([
-    [new Date(0), 'type=Date'],
+    [new Date(Number.NaN), 'a Date is invalid'],
     [{ a: new Map() }, 'type=Map'],
     [[undefined], 'type=undefined'],
     [{ f: () => 1 }, 'type=function'],

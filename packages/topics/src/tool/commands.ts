@@ -4,7 +4,13 @@
 import type { Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
-import { CallError, damageAdvice, EVERY_CALLER } from '@aeron/services/internal';
+import {
+  CallError,
+  settingsOf as checkedSettingsOf,
+  damageAdvice,
+  differencesOf,
+  EVERY_CALLER,
+} from '@aeron/services/internal';
 import type { TopicClient } from '../server/topic-server.ts';
 import { copyTopic } from './copy-topic.ts';
 import {
@@ -32,6 +38,7 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
   'maxBytes',
   'keepUnread',
   'duplicateWindow',
+  'encoding',
   'allowPublish',
   'allowRead',
   'allowConsume',
@@ -75,15 +82,12 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic>',
     doc: 'Creates a topic, unless it exists with these settings.',
     options: TOPIC_OPTIONS,
-    async run(call, name) {
-      const topic = await call.client.topic(name, { ...settingsOf(call.settings), signal: call.signal });
-      await showSettings(call, await topic.info({ signal: call.signal }));
-    },
+    run: create,
   },
   configure: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'Changes a topic’s retention, or who may use it.',
+    doc: 'Changes a topic’s retention, its encoding, or who may use it. No program undoes that at its start.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
@@ -280,6 +284,24 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   },
 };
 
+async function create(call: ToolCall, name: string): Promise<void> {
+  const { client, signal } = call;
+  const settings = settingsOf(call.settings);
+  const wanted = checkedSettingsOf(settings);
+  const topic = await client.topic(name, { ...settings, signal });
+  const info = await topic.info({ signal });
+  const differences = [...differencesOf(info, wanted).values()];
+  if (differences.length > 0) {
+    const facts = `topic=${name} ${differences.join(' ')}`;
+    throw new ConfigurationError(`the topic exists with other settings: ${facts}. Use aeron-topics configure`);
+  }
+  // This makes them the settings of an operator. A key that may not do so has still found the topic as it wanted it.
+  if (Object.keys(wanted).length > 0) {
+    await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
+  }
+  await showSettings(call, info);
+}
+
 /** Without keys, a topic has no owner, and by default no share. */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);
@@ -327,7 +349,7 @@ async function showGrants(call: ToolCall, caller?: string): Promise<void> {
 
 /** A typing error must not create a topic. */
 function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
-  return client.topic(name, { schema: ANY, create: false, signal });
+  return client.topic(name, { schema: ANY, encoding: null, create: false, signal });
 }
 
 function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonly Row[]) => string[]): Promise<void> {
@@ -347,11 +369,14 @@ async function printMessages(
 
 async function publish(call: ToolCall, name: string, value?: string): Promise<void> {
   const { client, signal } = call;
-  const { key, id, typed } = call.settings;
+  const { key, id } = call.settings;
   if (id !== undefined && value === undefined) {
     throw new ConfigurationError(`an id is for a single value. Of many lines, only the first would stay: --id=${id}`);
   }
-  const topic = typed ? await open(call, name) : await client.topic(name, { create: false, signal });
+  const ofBytes = await client.topic(name, { create: false, signal });
+  const { encoding } = await ofBytes.info({ signal });
+  const typed = call.settings.typed || encoding === 'values';
+  const topic = typed ? await open(call, name) : ofBytes;
   const pending: Promise<unknown>[] = [];
   let lineCount = 0;
   let confirmedCount = 0;
@@ -359,7 +384,12 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
   try {
     for await (const line of value === undefined ? call.input() : [value]) {
       signal.throwIfAborted();
-      const published = topic.publish(typed ? parseJson(line, ++lineCount) : line, { key, id }).then((result) => {
+      if (++lineCount === 1 && !typed && encoding === null && /^\s*[[{]/.test(line)) {
+        const problem = 'the value looks like JSON, and the first message decides what the topic takes';
+        const advice = `Add --typed if its programs have a schema. Otherwise run aeron-topics configure ${name} --encoding bytes`;
+        throw new ConfigurationError(`${problem}: topic=${name}. ${advice}`);
+      }
+      const published = topic.publish(typed ? parseJson(line, lineCount) : line, { key, id }).then((result) => {
         confirmedCount++;
         last = result;
       });
@@ -391,8 +421,11 @@ function parseJson(text: string, line: number): never {
   try {
     return JSON.parse(text) as never;
   } catch (cause) {
-    throw new ConfigurationError(`with --typed, each value must be JSON: line=${line}: ${(cause as Error).message}`, {
-      cause,
-    });
+    throw new ConfigurationError(
+      `with --typed, and for a topic of values, each value must be JSON: line=${line}: ${(cause as Error).message}`,
+      {
+        cause,
+      },
+    );
   }
 }

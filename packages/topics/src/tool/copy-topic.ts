@@ -24,11 +24,13 @@ type RecordTopic = Topic<unknown, unknown>;
 /** @returns the number of messages that this call has copied. */
 export async function copyTopic(copy: TopicCopy): Promise<number> {
   const { name, newName, signal } = copy;
-  const options = { schema: VERBATIM, signal };
+  const options = { schema: VERBATIM, encoding: null, signal };
   const source: RecordTopic = await copy.source.topic(name, { ...options, create: false });
-  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access, nextOffset } = await source.info({ signal });
+  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access, nextOffset } = await source.info({
+    signal,
+  });
   const target: RecordTopic = await copy.target.topic(newName, { ...options, create: false }).catch((error) => {
-    const settings = { maxAge: maxAgeMs, maxBytes, keepUnread, duplicateWindow: duplicateWindowMs, access };
+    const settings = { maxAge: maxAgeMs, maxBytes, keepUnread, duplicateWindow: duplicateWindowMs, encoding, access };
     return error?.code === 'UNKNOWN_TOPIC'
       ? copy.target.topic(newName, { ...options, ...settings })
       : Promise.reject(error);

@@ -7,6 +7,7 @@ import type {
   Grant,
   Message,
   Position,
+  TopicEncoding,
   TopicInfo,
   TopicRight,
   TopicSettingsOptions,
@@ -49,7 +50,7 @@ export function parseRights(text: string): TopicRight[] {
   return rights;
 }
 
-/** The client checks the amounts. @throws ConfigurationError. */
+/** The client checks the amounts and the encoding. @throws ConfigurationError. */
 export function settingsOf(given: ToolSettings): TopicSettingsOptions {
   const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
   const lists = {
@@ -70,6 +71,7 @@ export function settingsOf(given: ToolSettings): TopicSettingsOptions {
     maxBytes: maxBytes === 'none' ? null : maxBytes,
     keepUnread: keepUnread === undefined ? undefined : keepUnread === 'true',
     duplicateWindow,
+    encoding: given.encoding as TopicEncoding | undefined,
     access: access.length === 0 ? undefined : Object.fromEntries(access),
   };
 }
@@ -103,20 +105,24 @@ export function messageLine({ offset, timeMs, key, id, headers, value }: Message
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {
   const rows = topics.map(
-    ({ name, firstOffset, nextOffset, lostCount, bytes, maxAgeMs, maxBytes, keepUnread, owner, access }) => [
+    ({ name, firstOffset, nextOffset, lostCount, bytes, maxAgeMs, maxBytes, keepUnread, encoding, owner, access }) => [
       name,
       lostCount === 0 ? nextOffset - firstOffset : `${nextOffset - firstOffset - lostCount}, and ${lostCount} lost`,
       nextOffset,
       sizeText(bytes),
       maxAgeMs === null ? '-' : durationText(maxAgeMs),
       `${maxBytes === null ? '-' : sizeText(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
+      encoding ?? '-',
       owner || '-',
       Object.entries(access)
         .map(([action, names]) => `${action}=${names}`)
         .join(' ') || '-',
     ],
   );
-  return columns([['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'OWNER', 'ACCESS'], ...rows]);
+  return columns([
+    ['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'ENCODING', 'OWNER', 'ACCESS'],
+    ...rows,
+  ]);
 }
 
 export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {

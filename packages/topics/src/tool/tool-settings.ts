@@ -40,6 +40,9 @@ export const toolSettings = settingsTable({
   maxBytes: text({ doc: 'The oldest messages are deleted beyond this size, such as 10g. "none" removes the limit.' }),
   keepUnread: text({ doc: 'With true, messages stay while a named consumer lacks them.' }),
   duplicateWindow: text({ doc: 'How long the id of a message is sure to remove duplicates, such as 10m.' }),
+  encoding: text({
+    doc: 'What the topic takes: "values" of programs that have a schema, "bytes", or "any". Default: the first program with a schema decides, or the first message.',
+  }),
   allowPublish: callers('publish'),
   allowRead: callers('read'),
   allowConsume: callers('use named consumers of their own'),
@@ -49,7 +52,10 @@ export const toolSettings = settingsTable({
   end: text({ doc: 'The place at which tail ends, such as now. Default: it follows the topic.' }),
   key: text({ doc: 'The key of the messages.' }),
   id: text({ doc: 'The id of the message, which removes duplicates.' }),
-  typed: boolean({ default: false, doc: 'Each value is JSON, and is published for consumers that have a schema.' }),
+  typed: boolean({
+    default: false,
+    doc: 'Each value is JSON, and is published for consumers that have a schema. A topic of values needs no such option.',
+  }),
   heir: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
   force: boolean({
     default: false,
@@ -82,6 +88,7 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   maxBytes: '--max-bytes <size>',
   keepUnread: '--keep-unread <true|false>',
   duplicateWindow: '--duplicate-window <duration>',
+  encoding: '--encoding <values|bytes|any>',
   allowPublish: '--allow-publish <names>',
   allowRead: '--allow-read <names>',
   allowConsume: '--allow-consume <names>',

@@ -22,7 +22,9 @@ import type { TopicDependencies } from './topic-host.ts';
 import { attemptQuery } from './waiting-readers.ts';
 
 const HANDLERS: CommandHandlers<BuiltInCommand> = { ...TOPIC_COMMANDS, ...CONSUMER_COMMANDS, ...ADMIN_COMMANDS };
-const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
+export const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
+
+type Sent = Pick<Command, 'input' | 'idempotencyKey' | 'step'>;
 
 export function applyBuiltIn(
   dependencies: TopicDependencies,
@@ -51,7 +53,7 @@ export function checkBuiltIn(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: BuiltInCommand,
-  command: Command,
+  command: Sent,
 ): Outcome {
   return dependencies.executor.runBuiltIn(false, () => {
     prepare(dependencies, session, name, command, undefined);
@@ -73,17 +75,17 @@ export function checkRequest(
 }
 
 /** @param answerWith undefined before the log, where only the checks run. */
-function prepare<Name extends BuiltInCommand>(
+export function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: Name,
-  { input, idempotencyKey }: Command,
+  { input, idempotencyKey, step }: Sent,
   answerWith: CommandCall<Name>['answerWith'] | undefined,
 ): () => CallResult<Name> {
   const { executor, state } = dependencies;
   const { rules, moment } = executor;
-  if (idempotencyKey !== null) {
-    reject('INVALID_INPUT', `a built-in command takes no idempotency key: name=${name}`);
+  if (idempotencyKey !== null || step !== undefined) {
+    reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no topic feeds it: name=${name}`);
   }
   const guard = new Guard(dependencies, session, answerWith !== undefined);
   const valid = guard.admit(name, input);

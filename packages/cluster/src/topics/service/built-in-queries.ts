@@ -25,6 +25,7 @@ import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
 import { readFrom, verifyFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
+import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
 /** The most rows of a list. The lag of each consumer may need a read from the disk. */
@@ -57,8 +58,7 @@ const HANDLERS: QueryHandlers = {
   },
 
   'aeron.topic'({ topics, guard }, { topic: name }) {
-    const topic = topics.get(name);
-    return { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
+    return openedOf(guard, topics.get(name));
   },
 
   'aeron.consumers'({ dependencies: { cluster, executor }, topics, guard }, input) {

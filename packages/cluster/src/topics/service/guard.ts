@@ -97,6 +97,10 @@ export class Guard {
     return this.#may('see', nameOf(topic), null);
   }
 
+  mayManage(topic: Topic): boolean {
+    return this.#may('manage', nameOf(topic), null);
+  }
+
   /** Reading the events needs no grant, so their consumers are shown only to the callers that may use them. */
   maySeeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);

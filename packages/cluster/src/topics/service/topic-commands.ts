@@ -8,47 +8,59 @@ import {
   decode,
   EVENTS_TOPIC,
   encode,
-  type OpenedTopic,
   OWN_HEADER_PREFIX,
   POOLS,
+  type RulesInForce,
   rawIdOf,
   recordEndOf,
+  type TopicInfo,
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
+import { requireRoom } from '../../machine/shares.ts';
 import { isBeyondSize, isTopicFull } from '../store/retention.ts';
-import { DEFAULT_SETTINGS, type Topic, topicInfo } from '../store/topic.ts';
+import { DEFAULT_SETTINGS, type Publisher, type Topic, topicInfo } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
+import {
+  declaredChangesOf,
+  declaredEncodingOf,
+  merged,
+  openedOf,
+  requireEncoding,
+  setEncoding,
+  withOrigin,
+} from './topic-settings.ts';
 
 /** The answer has an entry for each duplicate, and must fit a message. */
 const MAX_PUBLISH_COUNT = 10_000;
-const MAX_ACCESS_LENGTH = 4096;
 
-export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'delete' | 'publish'}`> = {
-  'aeron.create'({ guard, topics, moment, requireRoom }, { topic: name, settings: given }) {
-    const opened = (topic: Topic): OpenedTopic => ({ info: topicInfo(topic), ownership: guard.ownershipOf(topic) });
+export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
+  'aeron.create'(call, { topic: name, settings: given }) {
+    const { guard, topics, moment } = call;
     const existing = topics.all.get(name);
     if (existing !== undefined) {
       guard.requireRight('aeron.topic', { topic: name });
-      return () => opened(existing);
+      return () => openedOf(guard, existing);
     }
     const { caller: owner, isMember: isOwnerMember } = guard;
     const settings = merged(DEFAULT_SETTINGS, given);
-    requireRoom('topicNames', topics.holdings.topicNames.usageOf(owner, POOLS.topicNames.limit));
-    return () => opened(topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, moment));
+    call.requireRoom('topicNames', topics.holdings.topicNames.usageOf(owner, POOLS.topicNames.limit));
+    return () => {
+      const topic = topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, moment);
+      topic.setBy = withOrigin({}, given, 'program');
+      return { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
+    };
   },
 
-  'aeron.configure'({ topics, moment }, { topic: name, settings: given }) {
-    const topic = topics.get(name);
-    if (topic.kind === 'deadLetters' && given.access !== undefined) {
-      reject('INVALID_INPUT', `dead letters have the access of their topic: topic=${name}`);
-    }
-    const settings = merged(topic.settings, given);
-    return () => {
-      topics.configure(topic, settings, moment.nowMs);
-      return topicInfo(topic);
-    };
+  'aeron.configure'(call, { topic, settings }) {
+    return changeSettings(call, call.topics.get(topic), settings, 'operator');
+  },
+
+  'aeron.declare'(call, { topic: name, settings }) {
+    const topic = call.topics.get(name);
+    return changeSettings(call, topic, declaredChangesOf(topic, settings, call.moment.nowMs), 'program');
   },
 
   'aeron.delete'({ topics, moment: { nowMs } }, { topic: name }) {
@@ -67,28 +79,58 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       const expected = `1 to ${MAX_PUBLISH_COUNT} valid records, without headers that begin with ${OWN_HEADER_PREFIX}`;
       reject('INVALID_INPUT', `expected ${expected}: length=${bytes.length} count=${count}`);
     }
-    if (isTopicFull(topic)) {
-      const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
-      const facts = `topic=${name} maxBytes=${topic.settings.maxBytes}`;
-      reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${facts}. ${advice}`);
-    }
+    const encoding = requireEncoding(topic, given);
     const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
-    // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
-    if (!isBeyondSize(topic)) {
-      call.requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
-    }
+    requireRoomIn(topics, topic, publisher, rules);
     return () => {
       const offset = topic.log.nextOffset;
       const { records, duplicates } = withoutDuplicates(call, topic, given);
       call.state.work.total += workOfBytes(bytes.length);
       topic.hasOtherPublishers ||= guard.caller !== topic.owner && !(guard.isMember && topic.isOwnerMember);
       if (records.length > 0) {
+        setEncoding(topic, encoding);
         topics.append(topic, records, count - duplicates.length, moment, publisher);
       }
       return { offset, duplicates };
     };
   },
 };
+
+/** @throws Rejection LIMIT_REACHED if the topic or the share of the publisher is full. */
+export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher, rules: RulesInForce): void {
+  if (isTopicFull(topic)) {
+    const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
+    const facts = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
+    reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${facts}. ${advice}`);
+  }
+  // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
+  if (!isBeyondSize(topic)) {
+    requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
+  }
+}
+
+/** @throws Rejection INVALID_INPUT. */
+function changeSettings(
+  { topics, rules, moment }: Pick<CommandCall<'aeron.configure'>, 'topics' | 'rules' | 'moment'>,
+  topic: Topic,
+  changes: Partial<TopicSettings>,
+  origin: 'program' | 'operator',
+): () => TopicInfo {
+  const { access, encoding } = changes;
+  const declared = declaredEncodingOf(rules, topic.name);
+  if (topic.kind === 'deadLetters' && (access ?? encoding) !== undefined) {
+    reject('INVALID_INPUT', `dead letters have the access and the encoding of their topic: topic=${topic.name}`);
+  }
+  if (declared !== undefined && ![undefined, declared, 'any'].includes(encoding ?? undefined)) {
+    reject('INVALID_INPUT', `the service publishes ${declared} to the topic: topic=${topic.name} encoding=${encoding}`);
+  }
+  const settings = merged(topic.settings, changes);
+  return () => {
+    topic.setBy = withOrigin(topic.setBy, changes, origin);
+    topics.configure(topic, settings, moment.nowMs);
+    return topicInfo(topic);
+  };
+}
 
 /** A version of the service begins. Its limits are the settings of the events. */
 export function configureEvents({ executor: { moment, rules }, state: { topics } }: TopicDependencies): void {
@@ -98,6 +140,7 @@ export function configureEvents({ executor: { moment, rules }, state: { topics }
     maxAgeMs: eventMaxAgeMs === Number.MAX_SAFE_INTEGER ? null : eventMaxAgeMs,
     maxBytes: eventDiskLength,
     keepUnread: whenEventsFull === 'refuse',
+    encoding: 'values' as const,
   };
   const events =
     topics.all.get(EVENTS_TOPIC) ??
@@ -135,17 +178,4 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, giv
     }
   }
   return { records: partStart === 0 ? given : Buffer.concat([...parts, given.subarray(partStart)]), duplicates };
-}
-
-/** @throws Rejection INVALID_INPUT. */
-function merged(settings: TopicSettings, changes: Partial<TopicSettings>): TopicSettings {
-  const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
-  const { length } = encode(lists);
-  if (length > MAX_ACCESS_LENGTH) {
-    reject(
-      'INVALID_INPUT',
-      `the access lists of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`,
-    );
-  }
-  return { ...settings, ...changes, access: Object.fromEntries(lists) };
 }

@@ -554,6 +554,7 @@ it('a command makes only those pools grow that its row names', () => {
   const inputs: Record<BuiltInCommand, () => object> = {
     'aeron.create': () => ({ topic: 't', settings: {} }),
     'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
+    'aeron.declare': () => ({ topic: 't', settings: { maxBytes: null } }),
     'aeron.publish': () => ({ topic: 't', records }),
     'aeron.acquire': () => ({ ...named, from: 'start', instance: 1 }),
     'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 1, isLast: true }),

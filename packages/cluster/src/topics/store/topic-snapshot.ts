@@ -53,8 +53,8 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
 }
 
 function topicRowOf(topic: Topic) {
-  const { owner, dueMs, isHeldBack, log } = topic;
-  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access } = topic.settings;
+  const { owner, setBy, dueMs, isHeldBack, log } = topic;
+  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access } = topic.settings;
   const {
     topicId,
     firstOffset,
@@ -68,7 +68,8 @@ function topicRowOf(topic: Topic) {
   } = log.scalars;
   const common = {
     owner,
-    settings: { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access },
+    settings: { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access },
+    setBy,
     dueMs,
     isHeldBack,
     log: {

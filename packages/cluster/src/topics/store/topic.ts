@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
-import type { ConsumerInfo, KnownStart, RetryPolicy, TopicInfo, TopicSettings } from '@aeron/services/internal';
+import type {
+  ConsumerInfo,
+  KnownStart,
+  RetryPolicy,
+  SettingOrigins,
+  TopicInfo,
+  TopicSettings,
+} from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Shares } from '../../machine/shares.ts';
 import type { Deliveries } from './deliveries.ts';
@@ -12,6 +19,7 @@ export const DEFAULT_SETTINGS: TopicSettings = {
   maxBytes: null,
   keepUnread: false,
   duplicateWindowMs: 120_000,
+  encoding: null,
   access: {},
 };
 
@@ -64,6 +72,8 @@ interface TopicBase {
   readonly name: string;
   owner: string;
   settings: TopicSettings;
+  /** It is replaced, never changed. */
+  setBy: SettingOrigins;
   /** When retention by age looks at the topic next. */
   dueMs: number | null;
   /** Whether `keepUnread` keeps a message that is too old. Then only the progress of a consumer can free it. */

@@ -251,7 +251,7 @@ export class Topics {
     const topicId = ++this.scalars.lastTopicId;
     const text = `${this.scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
     const log = this.openLog(TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16)));
-    return { dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerShares: new Shares() };
+    return { setBy: {}, dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerShares: new Shares() };
   }
 
   #removeConsumer(topic: Topic, consumer: Consumer): void {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
+/** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
 
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
 import { mix, mixText } from '@aeron/core/internal';
@@ -24,6 +24,7 @@ import {
   type Rules,
   type RulesInForce,
   type Schema,
+  storedInputOf,
   validate,
   withLimitsInForce,
 } from '@aeron/services/internal';
@@ -32,6 +33,7 @@ import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } f
 import { deadlineOf, type Moment, nowMsOf } from '../../machine/cluster-time.ts';
 import type { Replies } from '../../machine/replies.ts';
 import type { Cluster } from '../../service/cluster.ts';
+import { claimServiceTopics, requireRoomToPublish, serviceRecordOf } from '../../topics/service/service-topics.ts';
 import type { PermissionQuestion, TopicHost } from '../../topics/service/topic-host.ts';
 import { isTopicFull } from '../../topics/store/retention.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
@@ -55,6 +57,8 @@ export const DISK_FULL_TEXT =
 interface Effects {
   readonly actions: (() => void)[];
   hasEvents: boolean;
+  /** The topics to which it has published. */
+  topicNames?: Set<string>;
   timerCount: number;
   /** What the new timers take in the heap, less what the cancelled ones do. */
   timerLength: number;
@@ -105,6 +109,7 @@ export class Executor implements TopicHost {
     this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
     const effects = {
       emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options?.key),
+      publish: (topic: string, value: unknown, options?: object) => this.#publish(topic, value, options),
       after: (delayMs: Duration) => this.#after(millisecondsOf('delayMs', delayMs)),
       cancel: (timerId: number) => this.#cancel(timerId),
     };
@@ -140,6 +145,10 @@ export class Executor implements TopicHost {
       const growthLength = tables.heapLength - heapLength + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
       if (this.#state.scalars.diskLevel !== DISK_OK) {
         this.#requireNoDisk(growthLength);
+      }
+      const topicNames = (this.#effects as Effects | undefined)?.topicNames;
+      if (topicNames !== undefined) {
+        requireRoomToPublish(this.#state.topics, topicNames, caller, this.rules);
       }
       if (growthLength > 0) {
         this.#requireRoomForRows(isCommand ? 1 : TIMER_ALLOWANCE);
@@ -179,6 +188,7 @@ export class Executor implements TopicHost {
     }
     this.#addToResultHash(0);
     state.tables = tables;
+    claimServiceTopics(state.topics, this); // the migration may have published
     for (const [index, act] of this.#effects?.actions.entries() ?? []) {
       act();
       if ((index + 1) % EFFECTS_PER_STEP === 0) {
@@ -210,7 +220,7 @@ export class Executor implements TopicHost {
     return this.#runCheck(caller, () => this.#permittedInput(handler, input, name));
   }
 
-  /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and emits nothing. */
+  /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and stores no message. */
   shrinks(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
@@ -222,8 +232,8 @@ export class Executor implements TopicHost {
         caller,
         () => handler && success(this.#call(handler, this.#context, input, name)),
       );
-      const { hasEvents = false, timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
-      return code === null && !hasEvents && tables.heapLength + timerLength < heapLength;
+      const { timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
+      return code === null && !this.#hasMessages && tables.heapLength + timerLength < heapLength;
     } finally {
       tables.rollBack();
     }
@@ -341,9 +351,13 @@ export class Executor implements TopicHost {
     return true;
   }
 
+  get #hasMessages(): boolean {
+    return this.#effects?.hasEvents === true || this.#effects?.topicNames !== undefined;
+  }
+
   /** Rows have their own limit, and a timer that sets itself again adds only to the log. So they go on for longer. */
   #requireNoDisk(growthLength: number): void {
-    if (this.#effects?.hasEvents || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
+    if (this.#hasMessages || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
       throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
     }
   }
@@ -411,6 +425,17 @@ export class Executor implements TopicHost {
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
+  /** The message counts for the share of the caller. Its bytes reach the hash of the results when it is appended. */
+  #publish(topic: string, value: unknown, options: object | undefined): void {
+    const effects = this.#effectsOf('publish');
+    const { topics, work } = this.#state;
+    const record = serviceRecordOf(this.rules, topic, value, options);
+    const publisher = this.#caller;
+    work.spend(workOfBytes(record.length));
+    effects.actions.push(() => topics.append(topics.get(topic), record, 1, this.moment, publisher));
+    effects.topicNames = (effects.topicNames ?? new Set<string>()).add(topic);
+  }
+
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
     const outcome = { code, message: `the service refuses the call with ${code}`, data: frozen };
@@ -425,9 +450,8 @@ export class Executor implements TopicHost {
     const { scalars, timers } = this.#state;
     const schedule = (name: string, schema: Schema, input: unknown): number => {
       const effects = this.#effectsOf('scheduling a timer');
-      // The input is stored as given. The version that runs the timer validates it again.
-      validate(schema, input, `input of the timer ${name}`);
-      const timer = endingWith([name], copier.copy(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
+      const what = `input of the timer ${name}`;
+      const timer = endingWith([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
       const heapLength = TIMER_LENGTH + copier.heapLength;

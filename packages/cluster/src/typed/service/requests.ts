@@ -70,7 +70,9 @@ import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
 import { applyBuiltIn, checkRequest } from '../../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../../topics/service/built-in-queries.ts';
+import { applyStep } from '../../topics/service/feeding.ts';
 import { isNote, offerNotes, onNote } from '../../topics/service/leader-notes.ts';
+import { claimServiceTopics, createServiceTopics } from '../../topics/service/service-topics.ts';
 import { configureEvents } from '../../topics/service/topic-commands.ts';
 import { setTopicsTimer } from '../../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../../topics/service/waiting-readers.ts';
@@ -369,7 +371,7 @@ export class Requests {
    * @returns undefined for a late copy of a command that nobody waits for, and if the leader answers by itself.
    */
   #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
-    const { id, callerId, secret, oldestPendingId, idempotencyKey: key, name, input } = command;
+    const { id, callerId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
     const { nowMs, rules } = executor;
@@ -390,6 +392,9 @@ export class Requests {
     const apply = (): Execution => {
       if (isBuiltInCommand(name)) {
         return this.#applyBuiltIn(session, caller, name, command);
+      }
+      if (step !== undefined) {
+        return applyStep(this.#dependencies, session, step, () => executor.apply('commands', name, input, identity));
       }
       return key === null
         ? executor.apply('commands', name, input, identity)
@@ -416,6 +421,8 @@ export class Requests {
     const execution = applyBuiltIn(this.#dependencies, session, name, command);
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
       this.#listener.onLoss?.();
+    } else if (name === 'aeron.delete' || name === 'aeron.removeCaller') {
+      createServiceTopics(this.#state.topics, this.#dependencies.executor);
     }
     return execution;
   }
@@ -559,6 +566,7 @@ export class Requests {
     scalars.version = executor.rules.version;
     scalars.outline = outline;
     configureEvents(this.#dependencies);
+    claimServiceTopics(this.#state.topics, executor);
     for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
       this.#onHello(this.#cluster.session(sessionId) ?? fail('an early hello has outlived its session'), hello);

@@ -90,6 +90,7 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.removeCaller': { service: 'admin' },
   'aeron.create': { topic: 'create and see' },
   'aeron.configure': { topic: 'manage', myDead: 'manage', theirDead: 'manage', events: 'nobody', myEventDead: 'admin' },
+  'aeron.declare': { topic: 'manage', myDead: 'manage', theirDead: 'manage', events: 'nobody', myEventDead: 'admin' },
   'aeron.publish': { topic: 'publish', myDead: 'nobody', events: 'nobody', myEventDead: 'nobody' },
   'aeron.acquire': { ...SINGLE, ...ON_DEAD_LETTERS },
   'aeron.commit': SINGLE,

@@ -382,6 +382,11 @@ describe('a client that opens a topic', () => {
     expect(Object.keys(OPTIONS).filter((_name, index) => results[index]?.status === 'fulfilled')).toEqual(accepted);
   });
 
+  it('learns who has chosen its settings only if it may change them', () => {
+    const setByOf = (client: TestClient) => client.call<OpenedTopic>(...valid('aeron.topic')).setBy;
+    expect([bobWith(['read']), bobWith(['manage'])].map(setByOf)).toEqual([undefined, { 'access.publish': 'program' }]);
+  });
+
   it('is told who owns it, and how to accept that', async () => {
     const bob = bobWith(['create']);
     const refused = { ...refusal('FORBIDDEN', /topic=orders owner=ann\. .*the option owner/), outcome: 'not-applied' };

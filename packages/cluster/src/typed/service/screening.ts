@@ -36,6 +36,7 @@ import { fullestOf, Shares, type Usage, usageText } from '../../machine/shares.t
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import { checkBuiltIn, checkRequest } from '../../topics/service/built-in-commands.ts';
+import { refusalOfStep } from '../../topics/service/feeding.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /** How often a session may use the log without any right. A caller must be able to connect before it has one. */
@@ -195,7 +196,7 @@ export class Screening {
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
-      : executor.check(name, input, identity);
+      : (refusalOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity));
     if (outcome.code === null) {
       return {
         kind: 'entitled',

@@ -10,6 +10,8 @@ import type { RequestDependencies } from './executor.ts';
 const RESUME_TIMER_ID = -1;
 /** The leader must be able to stop them again before they have taken the reserve. */
 const RESUMED_PER_ENTRY = 8;
+/** A timer whose topic is full runs again after this, and 1 ms for each timer. So the attempts can't flood the log. */
+const ROOM_WAIT_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
 
@@ -55,7 +57,8 @@ function resume(dependencies: RequestDependencies, maxCount: number, run: TimerR
   planResume(dependencies);
 }
 
-function runOrPostpone({ replies, state }: RequestDependencies, timerId: number, run: TimerRunner): void {
+function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
+  const { cluster, executor, replies, state } = dependencies;
   const heapLength = state.timers.find(timerId)?.heapLength ?? 0;
   const timer = state.timers.delete(timerId);
   if (timer === undefined) {
@@ -65,6 +68,11 @@ function runOrPostpone({ replies, state }: RequestDependencies, timerId: number,
   if (execution.outcome.code === 'DISK_FULL') {
     state.timers.set(timerId, timer, heapLength);
     state.postponedTimers.add(timerId);
+  } else if (execution.waitsForRoom) {
+    // It does not wait in the queue, where one full topic would hold up all timers.
+    const deadline = deadlineOf(cluster, executor.nowMs + ROOM_WAIT_MS + state.timers.size);
+    state.timers.set(timerId, timer, heapLength);
+    replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {
     replies.requireSuccess(execution, `the timer ${timer[0]} is dropped`);
   }

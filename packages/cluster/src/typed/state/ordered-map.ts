@@ -121,8 +121,9 @@ export class Index {
 
   #covers(value: unknown): boolean {
     for (const { name } of this.#fields) {
-      const type = typeof (value as Row | null)?.[name];
-      if (type === 'undefined' || type === 'object' || type === 'function') {
+      const field: unknown = (value as Row | null)?.[name];
+      const type = typeof field;
+      if (type === 'undefined' || (type === 'object' && !(field instanceof Date)) || type === 'function') {
         return false;
       }
     }
@@ -238,7 +239,7 @@ function comparatorOf(fields: readonly Field[]): (a: Place, b: Place) => number 
   };
 }
 
-/** A total order in which exactly those values are equal that are the same key of a `Map`. */
+/** A total order in which keys are equal if they are the same key of a `Map`, and dates if they have the same time. */
 function compareValues(a: TableKey, b: TableKey): number {
   if (typeof a !== typeof b) {
     return typeof a < typeof b ? -1 : 1;

@@ -280,7 +280,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['c3be442222bb31cd', 'c3be442222bb31cd']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ebfaa5844a6b6ca6', 'ebfaa5844a6b6ca6']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

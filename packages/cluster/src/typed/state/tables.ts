@@ -144,7 +144,7 @@ class ManagedTable {
   readonly #name: string;
   readonly #nameHash: number;
   readonly #rowLabel: string;
-  #hasBytes: boolean;
+  #hasMutableRows: boolean;
 
   constructor(store: TableStore, name: string, rows: Rows) {
     this.rows = rows;
@@ -152,7 +152,7 @@ class ManagedTable {
     this.#name = name;
     this.#nameHash = mixText(0, name);
     this.#rowLabel = `row of the table ${name}`;
-    this.#hasBytes = rows.size > 0;
+    this.#hasMutableRows = rows.size > 0;
   }
 
   get size(): number {
@@ -289,12 +289,12 @@ class ManagedTable {
 
   #frozenCopy(row: unknown): unknown {
     const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
-    this.#hasBytes ||= copier.hasBytes;
+    this.#hasMutableRows ||= copier.isMutable;
     return frozen;
   }
 
   #handOut(row: unknown): unknown {
-    if (!this.#hasBytes || Object.isFrozen(row)) {
+    if (!this.#hasMutableRows || Object.isFrozen(row)) {
       return row;
     }
     const copy = handOutCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);

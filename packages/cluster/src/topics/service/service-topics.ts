@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The topics to which the handlers of a service publish. See ADR 273. */
+import { AeronError } from '@aeron/core';
+import { fail } from '@aeron/core/internal';
+import { type Rules, type RulesInForce, recordOf, refuseUnknown } from '@aeron/services/internal';
+import { type Execution, Rejection } from '../../machine/budgets.ts';
+import { DEFAULT_SETTINGS, rootOf } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import { requireRoomIn } from './topic-commands.ts';
+import type { TopicHost } from './topic-host.ts';
+import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
+
+/**
+ * Creates the declared topics that are missing. So a handler always finds its topic, and no client can take its name.
+ * Call it whenever one may have been deleted.
+ */
+export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost): void {
+  for (const name of rules.publishes.keys()) {
+    if (!topics.all.has(name)) {
+      const owned = { owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS };
+      setEncoding(topics.create({ kind: 'messages', name, ...owned }, moment), encodingOf(rules, name));
+    }
+  }
+}
+
+/**
+ * A version begins. A client that has merely been the first to use a name must not get the messages of the service.
+ * So its topic goes to the members, and its access lists become empty. Without them, the permission `topics` would
+ * let more callers in.
+ */
+export function claimServiceTopics(topics: Topics, host: TopicHost): void {
+  createServiceTopics(topics, host);
+  for (const name of host.rules.publishes.keys()) {
+    const topic = rootOf(topics.get(name));
+    if (!topic.isOwnerMember) {
+      topics.holdings.removeTopic(topic);
+      const access = Object.fromEntries(Object.keys(topic.settings.access).map((action) => [action, []]));
+      Object.assign(topic, { owner: '', isOwnerMember: true, settings: { ...topic.settings, access } });
+      topics.holdings.addTopic(topic);
+      topics.onRightsChange();
+    }
+    if (topic.settings.encoding !== 'any') {
+      setEncoding(topic, encodingOf(host.rules, name));
+    }
+  }
+}
+
+/** The record for a `publish` of a handler. It takes no id, because the handler runs only once. */
+export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
+  const schema = rules.publishes.get(topic);
+  if (schema === undefined) {
+    throw new AeronError('INVALID_ARGUMENT', `the service names no such topic in publishes: topic=${topic}`);
+  }
+  refuseUnknown('publish', options, ['key', 'headers']);
+  return recordOf(schema === 'bytes' ? undefined : schema, value, options, false);
+}
+
+/** @throws Rejection LIMIT_REACHED, with `waitsForRoom`. */
+export function requireRoomToPublish(topics: Topics, names: Iterable<string>, caller: string, rules: RulesInForce) {
+  try {
+    for (const name of names) {
+      requireRoomIn(topics, topics.get(name), caller, rules);
+    }
+  } catch (thrown) {
+    const refused: Execution | false = thrown instanceof Rejection && { ...thrown.result, waitsForRoom: true };
+    throw refused ? new Rejection(refused) : thrown;
+  }
+}
+
+function encodingOf(rules: Rules, topic: string) {
+  return declaredEncodingOf(rules, topic) ?? fail(`the service does not publish to the topic: topic=${topic}`);
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Who decides the settings of a topic: an operator, the programs that open it, or its first message. See ADR 272. */
+import {
+  encode,
+  isPackedAt,
+  type OpenedTopic,
+  type Rules,
+  recordEndOf,
+  type SettingOrigins,
+  settingEntriesOf,
+  type TopicEncoding,
+  type TopicSettings,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { type Topic, topicInfo } from '../store/topic.ts';
+import type { Guard } from './guard.ts';
+
+type Changes = Partial<TopicSettings>;
+
+const MAX_ACCESS_LENGTH = 4096;
+/** A higher value of these keeps more, so the order of the programs that ask for them does not matter. */
+const KEEPING_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
+
+/** What a caller learns when it opens a topic that exists. */
+export function openedOf(guard: Guard, topic: Topic): OpenedTopic {
+  const opened = { info: topicInfo(topic), ownership: guard.ownershipOf(topic) };
+  return guard.mayManage(topic) ? { ...opened, setBy: topic.setBy } : opened;
+}
+
+/** @throws Rejection INVALID_INPUT. */
+export function merged(settings: TopicSettings, changes: Changes): TopicSettings {
+  const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
+  const { length } = encode(lists);
+  if (length > MAX_ACCESS_LENGTH) {
+    reject(
+      'INVALID_INPUT',
+      `the access lists of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`,
+    );
+  }
+  return { ...settings, ...changes, access: Object.fromEntries(lists) };
+}
+
+export function withOrigin(setBy: SettingOrigins, changes: Changes, origin: 'program' | 'operator'): SettingOrigins {
+  return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
+}
+
+/** The part of a program's settings that a topic takes. A start of a program never deletes a message at once. */
+export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
+  const { access, ...others } = given;
+  const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));
+  const reached: Partial<Record<string, number>> = {
+    maxAgeMs: log.isEmpty ? 0 : nowMs - log.scalars.firstTimeMs,
+    maxBytes: log.length,
+  };
+  const isTaken = ([name, value]: [string, unknown]): boolean =>
+    setBy[name] === undefined
+      ? !(amountOf(value) < (reached[name] ?? 0))
+      : setBy[name] === 'program' &&
+        KEEPING_NAMES.includes(name) &&
+        amountOf(value) > amountOf(settings[name as keyof TopicSettings]);
+  const lists = Object.entries(access ?? {}).filter(([action]) => setBy[`access.${action}`] === undefined);
+  return {
+    ...Object.fromEntries(Object.entries(others).filter(isTaken)),
+    ...(access !== undefined && { access: Object.fromEntries(lists) }),
+  };
+}
+
+/**
+ * @param records at least one, and valid.
+ * @returns the encoding that the topic has after these records.
+ * @throws Rejection INVALID_INPUT.
+ */
+export function requireEncoding({ name, settings }: Topic, records: Uint8Array): TopicEncoding {
+  const encoding = settings.encoding ?? (isPackedAt(records, 0) ? 'values' : 'bytes');
+  const takesValues = encoding === 'values';
+  for (let start = 0; encoding !== 'any' && start < records.length; start = recordEndOf(records, start)) {
+    if (isPackedAt(records, start) !== takesValues) {
+      const facts = `topic=${name} encoding=${encoding} given=${takesValues ? 'bytes' : 'values'}`;
+      const advice = `Open it ${takesValues ? 'with' : 'without'} a schema, or run aeron-topics configure ${name} --encoding any`;
+      reject('INVALID_INPUT', `the readers of the topic could not decode the message: ${facts}. ${advice}`);
+    }
+  }
+  return encoding;
+}
+
+export function setEncoding(topic: Topic, encoding: TopicEncoding): void {
+  if (topic.settings.encoding !== encoding) {
+    topic.settings = { ...topic.settings, encoding };
+    topic.setBy = withOrigin(topic.setBy, { encoding }, 'program');
+  }
+}
+
+/** @returns undefined unless the handlers of the service publish to the topic. */
+export function declaredEncodingOf({ publishes }: Rules, topic: string): TopicEncoding | undefined {
+  const schema = publishes.get(topic);
+  return schema && (schema === 'bytes' ? 'bytes' : 'values');
+}

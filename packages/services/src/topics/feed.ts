@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Feeds the messages of a topic to a command. Each command carries the step of its consumer, which the members take in
+ * the same entry. So this side keeps nothing that matters: whenever it is unsure, it takes the name anew, which fences
+ * the commands that are still on their way, and tells it where to go on. See ADR 274.
+ */
+import { AeronError, fail } from '@aeron/core/portable';
+import type { Schema } from '../definition/shape.ts';
+import { invalid } from '../session/calls.ts';
+import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';
+import type { Acquired, KnownStart, Start } from '../wire/topic-values.ts';
+import { inConsumerSpan } from '../wire/tracing.ts';
+import type { Contents, Stored } from './messages.ts';
+import { Cursor, type Source, untilAborted } from './reading.ts';
+import { hasCode, type Position } from './topic-link.ts';
+
+const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
+/** The commands that are on their way. All behind one that fails are in vain, so a feed starts with one. */
+const MAX_WINDOW_COUNT = 512;
+const MIN_WAIT_MS = 100;
+const MAX_WAIT_MS = 10_000;
+/** These are a part of normal operation. */
+const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
+/** These say nothing against the message, so the feed warns, and tries again. */
+const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'HISTORY_CHANGED', 'CALLER_FORGOTTEN'];
+/** After these, the name is no longer ours, or the cluster frees it with the session. */
+const RELEASED_CODES = [
+  ...PASSING_CODES,
+  ...WAITING_CODES,
+  'UNKNOWN_TOPIC',
+  'UNKNOWN_CONSUMER',
+  'FORBIDDEN',
+  'SESSION_LOST',
+  'CLOSED',
+];
+
+/** The options of `feed`. */
+export interface FeedOptions<Value> {
+  /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
+  readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
+  /**
+   * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message is done all the same, so a crash
+   * can lose this call. By default, the client's `errorHandler` gets a warning.
+   */
+  readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
+  /** Stops the feed. It resolves when the commands on their way have ended, and another instance can take over. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface FeedPlan extends Omit<FeedOptions<unknown>, 'from'> {
+  readonly consumer: string;
+  readonly from: Start;
+}
+
+interface Target {
+  readonly name: string;
+  readonly schema: Schema;
+}
+
+type Message = Stored<Contents<unknown>>;
+
+export async function feed(source: Source, command: unknown, plan: FeedPlan): Promise<void> {
+  const { link } = source;
+  const { signal, onRefused } = plan;
+  const target = link.commands.get(command);
+  link.requireLeader('feed');
+  if (target === undefined) {
+    const advice = 'Pass it as in client.place, without a function around it';
+    throw invalid(`feed needs a command of the client that has opened the topic: topic=${source.topic}. ${advice}`);
+  }
+  if (onRefused !== undefined && typeof onRefused !== 'function') {
+    throw invalid(`onRefused must be a function: type=${typeof onRefused}`);
+  }
+  if (signal?.aborted) {
+    return;
+  }
+  const stopping = new AbortController();
+  const ended = new Feeder(source, target, { ...plan, signal: stopping.signal }).run();
+  const stop = (): Promise<unknown> => {
+    stopping.abort();
+    return Promise.allSettled([ended]);
+  };
+  signal?.addEventListener('abort', stop);
+  link.beforeClose.add(stop);
+  try {
+    await untilAborted(ended, stopping.signal);
+  } catch (error) {
+    if (error !== stopping.signal.reason) {
+      throw error;
+    }
+    await link.linger(ended);
+  } finally {
+    signal?.removeEventListener('abort', stop);
+    link.beforeClose.delete(stop);
+  }
+}
+
+class Feeder {
+  readonly #source: Source;
+  readonly #target: Target;
+  readonly #plan: FeedPlan & { readonly signal: AbortSignal };
+  readonly #named: { readonly topic: string; readonly consumer: string };
+  readonly #instance: number;
+  /** It is 0 while the feed makes progress. */
+  #waitMs = 0;
+  /** The code that it has warned of since it last made progress. */
+  #warnedCode: string | undefined;
+
+  constructor(source: Source, target: Target, plan: FeedPlan & { readonly signal: AbortSignal }) {
+    this.#source = source;
+    this.#target = target;
+    this.#plan = plan;
+    this.#named = { topic: source.topic, consumer: plan.consumer };
+    this.#instance = source.link.host.randomInt32() >>> 0;
+  }
+
+  async run(): Promise<void> {
+    const { link } = this.#source;
+    const { signal } = this.#plan;
+    try {
+      while (!signal.aborted) {
+        await this.#serve().catch((error) => this.#recoverFrom(error));
+      }
+    } catch (error) {
+      if (error !== signal.reason && !hasCode(error, 'CLOSED')) {
+        throw error;
+      }
+    } finally {
+      await link.linger(this.#release().catch((error) => RELEASED_CODES.includes(error.code) || link.report(error)));
+    }
+  }
+
+  /** Waits for the name, or feeds messages for as long as all goes well. */
+  async #serve(): Promise<void> {
+    const { link, topic } = this.#source;
+    const { consumer, from, signal } = this.#plan;
+    const acquired = await link.withStart(topic, from, signal, (start) => this.#acquire(start));
+    if (acquired === null) {
+      const reader = link.nextReader();
+      return link
+        .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, waitsForNews: true })
+        .finally(() => link.stop(reader));
+    }
+    // A restored cluster can know this epoch, and have other messages at the offsets that this instance has read.
+    const checkHistory = link.watchHistory(topic, consumer);
+    const { epoch, isNew } = acquired;
+    let { offset } = acquired;
+    // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
+    const start = isNew && from === 'start' ? from : { offset };
+    const cursor = new Cursor(this.#source, { from: start, only: null, signal }, consumer, epoch);
+    try {
+      for (let count = 1; ; ) {
+        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a feed has ended');
+        for (; messages.length > 0; count = Math.min(2 * count, MAX_WINDOW_COUNT)) {
+          signal.throwIfAborted();
+          checkHistory();
+          offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
+        }
+        // An operator has given up the messages in between.
+        if (nextOffset > offset) {
+          checkHistory();
+          offset = nextOffset;
+          await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false }, PATIENT);
+        }
+      }
+    } finally {
+      cursor.close();
+    }
+  }
+
+  /** @returns the offset behind the messages. @throws the error of the first one that is not done. */
+  async #send(messages: readonly Message[], epoch: number, firstOffset: number): Promise<number> {
+    const { link } = this.#source;
+    const { name, schema } = this.#target;
+    let to = firstOffset;
+    const sent = messages.map(async ({ offset, value, headers }) => {
+      const step = { ...this.#named, epoch, from: to, to: offset + 1 };
+      to = step.to;
+      await inConsumerSpan({ ...this.#named, offset, traceparent: headers.traceparent }, () =>
+        link.calls.command(name, schema, value, { ...PATIENT, step }),
+      );
+    });
+    const results = await link.host.turns.pass(Promise.allSettled(sent));
+    for (const [index, message] of messages.entries()) {
+      const result = results[index];
+      if (result?.status === 'rejected') {
+        await this.#onError(result.reason, message);
+      }
+      this.#waitMs = 0;
+      this.#warnedCode = undefined;
+    }
+    return to;
+  }
+
+  /** @throws unless the message is done. */
+  async #onError(error: CallError, message: Message): Promise<void> {
+    const { topic, consumer } = this.#named;
+    const { code, outcome } = error;
+    const { offset } = message;
+    const facts = `topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
+    // An error with a cause is one of the connection.
+    if ([...PASSING_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
+      throw error;
+    }
+    if (!isRefusalByService(code)) {
+      const advice = `Remove the cause, or pass over the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
+      const text = `the feed stops at a message for which the command can't run: ${facts}. ${advice}`;
+      throw new CallError(code, text, { outcome, data: { offset }, cause: error });
+    }
+    const { onRefused = () => this.#warn(`the command has refused a message, which is done: ${facts}`, error) } =
+      this.#plan;
+    try {
+      await onRefused(error, message);
+    } catch (cause) {
+      // It must not pass for an error of the feed's own calls, after which the feed would go on.
+      throw new AeronError('CLUSTER', `onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** @throws the error, unless the feed can go on. */
+  async #recoverFrom(error: CallError): Promise<void> {
+    const { link, topic } = this.#source;
+    const { consumer, signal } = this.#plan;
+    if (signal.aborted && hasCode(error, 'ABORTED')) {
+      return;
+    }
+    if (![...PASSING_CODES, ...WAITING_CODES].includes(error?.code)) {
+      throw error;
+    }
+    if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
+      this.#warnedCode = error.code;
+      const facts = `topic=${topic} consumer=${consumer} code=${error.code}`;
+      // The advice in the text of that error is for loops that end.
+      const reason = error.code === 'HISTORY_CHANGED' ? 'the cluster was restored' : error.message;
+      this.#warn(`the feed was interrupted, and tries again from the cluster's position: ${facts}: ${reason}`, error);
+    }
+    let cancel = (): void => undefined;
+    const waited = new Promise<void>((resolve) => {
+      cancel = link.after(this.#waitMs, resolve);
+    });
+    this.#waitMs = Math.min(Math.max(MIN_WAIT_MS, 2 * this.#waitMs), MAX_WAIT_MS);
+    await untilAborted(waited, signal).finally(cancel);
+  }
+
+  #acquire(from: KnownStart | null): Promise<Acquired | null> {
+    return this.#source.link.command('aeron.acquire', { ...this.#named, from, instance: this.#instance }, PATIENT);
+  }
+
+  /** Freeing the name stores an offset. Only a new epoch makes sure that no command moves the consumer after that. */
+  async #release(): Promise<void> {
+    const acquired = await this.#acquire(null);
+    if (acquired !== null) {
+      const { epoch, offset } = acquired;
+      await this.#source.link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: true }, PATIENT);
+    }
+  }
+
+  #warn(text: string, cause: unknown): void {
+    this.#source.link.report(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+  }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The settings of a topic as a program gives them, and what opening a topic does with them. See ADR 272. */
+import { AeronError } from '@aeron/core/portable';
+import { type CallOptions, invalid } from '../session/calls.ts';
+import { isName } from '../wire/fields.ts';
+import {
+  MAX_ACCESS_COUNT,
+  MIN_AGE_MS,
+  MIN_TOPIC_LENGTH,
+  type OpenedTopic,
+  settingEntriesOf,
+  TOPIC_ACTIONS,
+  TOPIC_ENCODINGS,
+  type TopicAccess,
+  type TopicInfo,
+  type TopicSettings,
+} from '../wire/topic-values.ts';
+import { boundedBytes, boundedMs, hasCode, refuseUnknown, type TopicLink } from './topic-link.ts';
+import type { TopicSettingsOptions } from './topic-types.ts';
+
+export const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'encoding', 'access'];
+
+/** @throws CallError INVALID_INPUT. */
+export function settingsOf({
+  maxAge,
+  maxBytes,
+  keepUnread,
+  duplicateWindow,
+  encoding,
+  access,
+}: TopicSettingsOptions): Partial<TopicSettings> {
+  if (keepUnread !== undefined && typeof keepUnread !== 'boolean') {
+    throw invalid(`expected true or false: keepUnread=${keepUnread}`);
+  }
+  if (encoding !== undefined && !TOPIC_ENCODINGS.includes(encoding)) {
+    throw invalid(`expected one of ${TOPIC_ENCODINGS.join(', ')}: encoding=${encoding}`);
+  }
+  return {
+    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : boundedMs('maxAge', maxAge, MIN_AGE_MS) }),
+    ...(maxBytes !== undefined && {
+      maxBytes: maxBytes === null ? null : boundedBytes('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
+    }),
+    ...(keepUnread !== undefined && { keepUnread }),
+    ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
+    ...(encoding !== undefined && { encoding }),
+    ...(access !== undefined && { access: accessOf(access) }),
+  };
+}
+
+function accessOf(access: TopicAccess): TopicAccess {
+  refuseUnknown('access', access, TOPIC_ACTIONS);
+  const lists = Object.entries(access).filter(([, callers]) => callers !== undefined);
+  for (const [action, callers] of lists) {
+    if (callers !== null && !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isName))) {
+      throw invalid(
+        `expected a list of at most ${MAX_ACCESS_COUNT} names of keys, or null: access.${action}=${callers}`,
+      );
+    }
+  }
+  return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
+}
+
+/** The wanted settings that the topic does not have, each with a text that shows both values. */
+export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): Map<string, string> {
+  const found = new Map(settingEntriesOf(info));
+  const differences = new Map<string, string>();
+  for (const [name, value] of settingEntriesOf(wanted)) {
+    const [present, given] = [found.get(name) ?? null, value].map((each) => JSON.stringify(each));
+    if (present !== given) {
+      differences.set(name, `${name}=${present} given=${given}`);
+    }
+  }
+  return differences;
+}
+
+/** Tells the cluster what this program wants, if that can change anything. What it does not take is a warning. */
+export async function declare(
+  link: TopicLink,
+  { info: before, setBy }: OpenedTopic,
+  settings: Partial<TopicSettings>,
+  options: CallOptions,
+): Promise<void> {
+  const topic = before.name;
+  const differing = differencesOf(before, settings);
+  const mayChange = ([name]: [string, unknown]): boolean =>
+    setBy?.[name] === undefined || (setBy[name] === 'program' && differing.has(name));
+  let info = before;
+  if (setBy !== undefined && !link.isStandby && settingEntriesOf(settings).some(mayChange)) {
+    info = await link
+      .command('aeron.declare', { topic, settings }, options)
+      .catch((error) => (hasCode(error, 'DISK_FULL') || hasCode(error, 'FORBIDDEN') ? before : Promise.reject(error)));
+  }
+  const differences = differencesOf(info, settings);
+  if (info.encoding === null || info.encoding === 'any') {
+    differences.delete('encoding'); // the topic takes the messages of this program
+  }
+  if (differences.size > 0) {
+    const facts = `topic=${topic} ${[...differences.values()].join(' ')}`;
+    const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
+    const text = `the topic keeps other settings than this program has given: ${facts}. ${advice}`;
+    link.report(new AeronError('CLUSTER', text, { category: 'WARN' }));
+  }
+}
