@@ -465,6 +465,8 @@ export interface Lag {
 export interface Host {
   readonly pid: number;
   readonly userName: string;
+  /** The name of the machine, or of its container. */
+  readonly hostName: string;
   readonly temporaryDirectory: string;
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;

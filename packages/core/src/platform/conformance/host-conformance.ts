@@ -44,6 +44,7 @@ export function hostConformance(name: string, make: MakeSubject): void {
       expect(host.pageSize & (host.pageSize - 1)).toBe(0);
       expect(host.pageSize).toBeGreaterThanOrEqual(4096);
       expect(host.userName).not.toBe('');
+      expect(host.hostName).not.toBe('');
       expect(host.bootId).not.toBe('');
       expect(files.kind(host.temporaryDirectory)).toBe('directory');
       const isLinux = host.operatingSystem === 'linux';

@@ -26,6 +26,7 @@ function runBeforeExitCallbacks(): void {
 export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
+  readonly hostName = os.hostname();
   readonly temporaryDirectory = os.tmpdir();
   readonly operatingSystem = process.platform;
   readonly hasSharedMemoryDirectory =

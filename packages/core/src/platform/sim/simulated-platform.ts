@@ -68,6 +68,7 @@ export class SimulatedPlatform implements Platform {
   readonly scheduler: Scheduler;
   readonly wakePipes: SimulatedWakePipes;
   readonly diagnostics: Diagnostics = new SimulatedDiagnostics();
+  readonly #scheduler: SimulatedScheduler;
 
   constructor(
     owner: SimulatedProcess,
@@ -84,7 +85,7 @@ export class SimulatedPlatform implements Platform {
     this.mapper = new SimulatedMapper(owner);
     this.datagrams = new SimulatedDatagrams(owner, shared);
     this.names = { lookup: (host) => shared.names.lookup(host) };
-    this.scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
+    this.scheduler = this.#scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
     this.files = new SimulatedFiles(owner, this.scheduler);
     this.wakePipes = new SimulatedWakePipes(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
@@ -92,6 +93,7 @@ export class SimulatedPlatform implements Platform {
     this.host = {
       pid: owner.pid,
       userName: options.userName ?? 'sim',
+      hostName: owner.host.name,
       temporaryDirectory: '/tmp',
       operatingSystem: 'linux',
       hasSharedMemoryDirectory: true,
@@ -122,12 +124,20 @@ export class SimulatedPlatform implements Platform {
   crash(): void {
     this.process.end();
   }
+
+  /** Stops the event loop, as a long computation does. @returns a function that lets it go on. */
+  block(): () => void {
+    return this.#scheduler.block();
+  }
 }
 
 class SimulatedScheduler implements Scheduler {
   readonly #process: SimulatedProcess;
   readonly #shared: SharedDependencies;
   readonly #minTimerMs: (() => number) | undefined;
+  /** The callbacks that have become due during a block. */
+  readonly #overdue = new Map<unknown, () => void>();
+  #isBlocked = false;
 
   constructor(owner: SimulatedProcess, shared: SharedDependencies, minTimerMs: (() => number) | undefined) {
     this.#process = owner;
@@ -146,15 +156,29 @@ class SimulatedScheduler implements Scheduler {
   cancel(handle: unknown): void {
     if (handle !== undefined) {
       this.#shared.events.cancel(handle as SimulatedEvent);
+      this.#overdue.delete(handle);
     }
   }
 
+  block(): () => void {
+    this.#isBlocked = true;
+    return () => {
+      this.#isBlocked = false;
+      for (const [handle, callback] of this.#overdue) {
+        this.soon(() => this.#overdue.delete(handle) && callback());
+      }
+    };
+  }
+
   #add(delayNs: number, callback: () => void): SimulatedEvent {
-    return this.#shared.events.add(delayNs, () => {
-      if (this.#process.isAlive) {
+    const event = this.#shared.events.add(delayNs, () => {
+      if (this.#isBlocked) {
+        this.#overdue.set(event, callback);
+      } else if (this.#process.isAlive) {
         callback();
       }
     });
+    return event;
   }
 }
 
