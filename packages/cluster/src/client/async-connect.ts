@@ -69,6 +69,8 @@ type Answer = { readonly member: ConnectedMember } & (
 export class AsyncConnect {
   /** @internal If it is set, it gets each TIMEOUT in place of the caller of `poll`, and the attempt goes on. */
   onTimeout: ((error: AeronError) => void) | undefined;
+  /** @internal Whether the session is to outlive a blocked event loop. Set it before the first `poll`. */
+  mayBlock = false;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
   readonly #replaced: SessionName | undefined;
@@ -232,7 +234,7 @@ export class AsyncConnect {
       return member;
     }
     // By the same id, a member recognises a request that it is still working on.
-    const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host);
+    const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const historyId = this.#known.requiredHistoryId;
     const request = { correlationId, responseChannel, replaced: this.#replaced, historyId };
     answers.expect(correlationId, member);
@@ -246,7 +248,7 @@ export class AsyncConnect {
     answers: AnswerReader,
   ): Task<Answer | undefined, ConnectStep> {
     const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
-    const correlationId = newSessionSecret(this.#config.platform.host);
+    const correlationId = newSessionSecret(this.#config.platform.host, this.mayBlock);
     answers.expect(correlationId, member);
     const offer = (): number =>
       offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });

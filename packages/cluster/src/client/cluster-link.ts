@@ -218,6 +218,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   protected beginAttempt(): AsyncConnect {
     const leaderEndpoint = this.#turn?.leaderEndpoint;
     const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.known);
+    attempt.mayBlock = this.#config.settings.isIngressExclusive;
     attempt.onTimeout = (error) => this.onAttemptFailed(error);
     return attempt;
   }

@@ -48,6 +48,11 @@ export const sessionSettings = settingsTable(
       min: '1ms',
       doc: 'How long a client may be silent before its session is closed.',
     }),
+    sessionBlockedTimeoutNs: duration({
+      property: 'aeron.cluster.session.blocked.timeout',
+      default: '5m',
+      doc: 'How long a ClusterClient may be silent while its media driver is still heard, as when its event loop is blocked. It does not apply with a session timeout below 10 s.',
+    }),
     debugTimeoutNs: debugTimeoutSetting('the session timeout and the service stall timeout'),
     ingressFragmentLimit: integer({
       property: 'aeron.cluster.ingress.fragment.limit',

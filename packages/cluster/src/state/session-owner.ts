@@ -22,9 +22,15 @@ export const OWNER_PARAMETER = 'owner';
 /** Drivers ignore it. */
 const KEYLESS_PARAMETER = 'keyless';
 
-/** A correlation id with 52 random bits. */
-export function newSessionSecret(host: { randomInt32(): number }): number {
-  return FIRST_SECRET + (host.randomInt32() >>> HIGH_SHIFT) * LOW_RANGE + (host.randomInt32() >>> 0);
+/** A correlation id with 51 random bits. @param mayBlock is the lowest bit, so that each later leader knows it too. */
+export function newSessionSecret(host: { randomInt32(): number }, mayBlock = false): number {
+  const high = host.randomInt32() >>> HIGH_SHIFT;
+  return FIRST_SECRET + high * LOW_RANGE + 2 * (host.randomInt32() >>> 1) + (mayBlock ? 1 : 0);
+}
+
+/** Whether the client runs in an event loop, and has its own ingress stream to show that it lives (ADR 271). */
+export function mayBlock(correlationId: number | bigint): boolean {
+  return isSessionSecret(correlationId) && correlationId % 2 === 1;
 }
 
 /** Whether the client that chose this correlation id shows it to a new leader. */

@@ -151,11 +151,18 @@ export class SessionTable {
   /**
    * On the leader: the sessions that need a close entry, including those that timed out. Each is returned until
    * `onClosed`.
+   *
+   * @param isExcused is asked about a session that has timed out.
    */
-  closing(nowMs: number): readonly SessionRecord[] {
+  closing(nowMs: number, isExcused?: (session: SessionRecord, silentMs: number) => boolean): readonly SessionRecord[] {
     const closing: SessionRecord[] = [];
     for (const session of this.#sessions.values()) {
-      if (session.closeReason === undefined && nowMs - session.lastActivityMs > this.#limits.sessionTimeoutMs) {
+      const silentMs = nowMs - session.lastActivityMs;
+      if (
+        session.closeReason === undefined &&
+        silentMs > this.#limits.sessionTimeoutMs &&
+        !isExcused?.(session, silentMs)
+      ) {
         session.closeReason = 'TIMEOUT';
       }
       if (session.closeReason !== undefined) {

@@ -47,6 +47,7 @@ export class ClientSide {
     };
     this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
     this.ingress = new Ingress(dependencies, this.#requests);
+    this.#open.imageOf = (imageId) => this.ingress.imageOf(imageId);
   }
 
   /** Whether no client is connecting, or waits for a session event. */

@@ -121,6 +121,11 @@ export class Ingress {
     return count;
   }
 
+  imageOf(imageId: number): Image | undefined {
+    const images = this.#streams.flatMap(({ subscription }) => subscription?.images ?? []);
+    return images.find(({ correlationId }) => correlationId === imageId);
+  }
+
   close(): void {
     for (const { pending, reader, subscription } of this.#streams) {
       reader.close();

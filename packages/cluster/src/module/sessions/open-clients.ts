@@ -12,7 +12,13 @@ import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
-import { isSessionSecret, mayBeOwner, withFirstTermId, withMaxMessageLength } from '../../state/session-owner.ts';
+import {
+  isSessionSecret,
+  mayBeOwner,
+  mayBlock,
+  withFirstTermId,
+  withMaxMessageLength,
+} from '../../state/session-owner.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
@@ -22,9 +28,13 @@ import { ResponseStream } from './response-stream.ts';
 
 /** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;
+const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
+
+/** A stream shows the end of its sender after about this time. A shorter session timeout asks for more than that. */
+const STREAM_TIMEOUT_NS = 10e9;
 
 /** Bounds the memory for clients that ask and never read. */
 const MAX_UNSENT_RESPONSES = 1024;
@@ -56,6 +66,8 @@ interface Backlog {
 }
 
 export class OpenClients {
+  /** Finds an ingress image by its correlation id. */
+  imageOf: ((imageId: number) => Image | undefined) | undefined;
   readonly #dependencies: HostDependencies;
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
@@ -194,7 +206,7 @@ export class OpenClients {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    for (const session of this.#dependencies.state.sessions.closing(nowMs)) {
+    for (const session of this.#dependencies.state.sessions.closing(nowMs, this.#isBlocked)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
@@ -231,6 +243,15 @@ export class OpenClients {
       stream.close();
     }
   }
+
+  /** Keep-alives need the event loop of the client, but the heartbeats of its stream come from its media driver. */
+  readonly #isBlocked = ({ clusterSessionId, correlationId }: SessionRecord, silentMs: number): boolean => {
+    const { sessionTimeoutNs, sessionBlockedTimeoutNs } = this.#dependencies.config;
+    const imageId = this.#clients.get(clusterSessionId)?.imageId;
+    const mayWait = sessionTimeoutNs >= STREAM_TIMEOUT_NS && silentMs * NS_PER_MS <= sessionBlockedTimeoutNs;
+    const image = mayWait && mayBlock(correlationId) && imageId !== undefined ? this.imageOf?.(imageId) : undefined;
+    return image !== undefined && (image.activeTransportCount > 0 || image.sourceIdentity === IPC_CHANNEL);
+  };
 
   /**
    * A client that is held back is not silent. That includes one that shares its publication, and has not reached this
