@@ -112,7 +112,7 @@ async function runFleet(peers: string[], members: ChildProcess[], databasePath: 
       : `FAILED: the journal has ${ids.length} of ${TOTAL} trips, or they are out of order.`,
   );
   console.log(
-    `${countOf('invoices')} trips are billed. The dead letters have ${letter?.value.id}: ${letter?.headers['aeron-error']}.`,
+    `${countOf('invoices')} trips are billed. The dead letters have ${letter?.value?.id}: ${letter?.headers['aeron-error']}.`,
   );
   process.exitCode = isIntact ? 0 : 1;
 }

@@ -12,10 +12,6 @@ export const EXCUSES = {
       reason: 'The type allows a list of nil, but no topic stores one.',
     },
   ],
-  'deliveries.ts': [
-    { within: 'held', from: 'false', to: 'true', reason: 'The constructor ignores isReady in a row with a lease.' },
-    { within: 'placeAt', from: 'length < 0', to: 'length <= 0', reason: 'No record has the length 0.' },
-  ],
   'fields.ts': [
     {
       within: 'isCount',

@@ -12,6 +12,7 @@ export const TARGETS = [
   { path: `${CLUSTER}/topics/service/guard.ts` },
   { path: `${CLUSTER}/topics/store/deliveries.ts` },
   { path: `${CLUSTER}/topics/store/grants.ts` },
+  { path: `${CLUSTER}/topics/store/retry-policy.ts` },
   {
     path: `${CLUSTER}/typed/service/executor.ts`,
     only: [

@@ -10,6 +10,7 @@ export type {
   Aged,
   CallFunctions,
   ClientBase,
+  CloseOptions,
   EventOf,
   ServiceCalls,
   ServiceEvent,
@@ -60,6 +61,7 @@ export {
 } from './definition/shape.ts';
 export type { CallOptions, CommandOptions } from './session/calls.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
+export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
 export type { FeedOptions } from './topics/feed.ts';
 export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
@@ -67,6 +69,7 @@ export type { Position } from './topics/topic-link.ts';
 export type {
   ConsumableTopic,
   ConsumeOptions,
+  DeadLetter,
   DeadLetterTopic,
   LoopOptions,
   ManagedTopic,
@@ -82,9 +85,9 @@ export type {
   TopicOptions,
   TopicSettingsOptions,
   WorkHandler,
+  WorkMessage,
   WorkOptions,
 } from './topics/topic-types.ts';
-export type { Delivered, FailedDelivery } from './topics/worker.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
 export type { DamagedMessages } from './wire/damage.ts';
 export type { ServiceStatus } from './wire/envelope.ts';
@@ -101,3 +104,4 @@ export type {
   TopicRight,
   TopicSettings,
 } from './wire/topic-values.ts';
+export type { RepeatReason } from './wire/work-values.ts';

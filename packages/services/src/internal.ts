@@ -123,7 +123,9 @@ export {
   countRecords,
   type DecodedRecord,
   decodeRecord,
+  dueMsOf,
   encodeRecord,
+  hasWaitAt,
   isPackedAt,
   keyHashOf,
   MAX_KEY_LENGTH,
@@ -135,7 +137,7 @@ export {
   recordEndOf,
   withOwnHeaders,
 } from './wire/records.ts';
-export { READ_RESULT, RUN_LENGTH, TAKEN_LENGTH } from './wire/results.ts';
+export { READ_RESULT, RUN_LENGTH } from './wire/results.ts';
 export {
   arrayHeaderLength,
   kindAt,
@@ -156,20 +158,15 @@ export {
   type Grant,
   grantKeyOf,
   type KnownStart,
-  type Lease,
   MAX_DURATION_MS,
   type OpenedTopic,
   type Place,
   parseTopicName,
   type ReadResult,
-  type RetryPolicy,
   type Run,
   type SettingOrigins,
-  type Settlement,
   type Start,
   settingEntriesOf,
-  type Taken,
-  type TakeResult,
   TOPIC_ACTIONS,
   TOPIC_RIGHTS,
   type TopicEncoding,
@@ -179,3 +176,20 @@ export {
   type TopicSettings,
 } from './wire/topic-values.ts';
 export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';
+export {
+  type Credit,
+  type ExtendedMessage,
+  type FailedMessage,
+  type InstanceOrigin,
+  LEASED_LENGTH,
+  type Leased,
+  MAX_TAKE_COUNT,
+  REPEAT_LENGTH,
+  REPEAT_REASONS,
+  type Received,
+  type Repeat,
+  type RepeatReason,
+  type RetryPolicy,
+  type TakeResult,
+  type WorkReport,
+} from './wire/work-values.ts';

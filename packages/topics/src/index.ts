@@ -19,6 +19,7 @@ export {
   type Published,
   type PublishOptions,
   type ReadOptions,
+  type RepeatReason,
   type StandbyConnectOptions,
   type Topic,
   type TopicAccess,
@@ -26,6 +27,7 @@ export {
   type TopicInfo,
   type TopicOptions,
   type TopicRight,
+  type WorkMessage,
   type WorkOptions,
 } from '@aeron/cluster/typed';
 export { type OpenOnce, openOnce } from '@aeron/core';

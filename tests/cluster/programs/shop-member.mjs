@@ -25,4 +25,6 @@ for await (const line of createInterface({ input: process.stdin })) {
   );
   exporter.reset();
 }
+// The loop of `events` stays at its message.
+await client.close({ grace: 0 });
 await member.close();

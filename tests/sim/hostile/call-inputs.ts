@@ -7,11 +7,9 @@ import {
   type CallRow,
   encodeRecord,
   MAX_DURATION_MS,
-  type Taken,
   TOPIC_RIGHTS,
 } from '@aeron/services/internal';
 import type { RecordFields } from '@aeron/services/wire/records';
-import { MAX_FAILED_COUNT } from '@aeron/services/wire/topic-values';
 import { HOSTILE_HOST } from './hostile-scene.ts';
 
 export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];
@@ -20,14 +18,16 @@ export const CALL_NAMES = Object.keys(BUILT_IN_CALLS) as BuiltInName[];
 export interface Known {
   readonly topic: string;
   readonly consumer: string;
-  readonly messages: readonly Pick<Taken, 'lease'>[];
+  readonly instance: number;
+  readonly lease: number;
+  readonly ids: readonly number[];
   readonly [field: string]: unknown;
 }
 
 type Candidate = (known: Known) => unknown;
 
 /** What a round knows before its first answer. The lease is a guess. */
-export const GUESSES: Known = { topic: 't', consumer: 'c', messages: [{ lease: 1 }] };
+export const GUESSES: Known = { topic: 't', consumer: 'c', instance: 1, lease: 1, ids: [0] };
 
 const constants = (...values: unknown[]): Candidate[] => values.map((value) => () => value);
 
@@ -51,13 +51,18 @@ const CANDIDATES: readonly Candidate[] = [
     records(1, () => ({})),
     Buffer.alloc(9000, 0xff),
     records(3, () => ({ headers: { 'aeron-error': 'forged' }, isPacked: true })),
+    records(20, (index) => ({ atMs: 2 ** 48 - 1 - index })),
     records(1, () => ({ value: new Uint8Array(12_000) })),
   ),
   ({ consumer }) => records(50, (index) => ({ key: `${index % 7}`, id: `${consumer}-${index}` })),
   ...constants(records(1000, () => ({}))),
-  ({ messages }) => messages.map(({ lease }) => lease),
-  ({ messages }) => messages.slice(0, 200).map(({ lease }) => ({ lease, durationMs: MAX_DURATION_MS })),
-  ({ messages }) => messages.slice(0, MAX_FAILED_COUNT).map(({ lease }) => ({ lease, error: 'e'.repeat(100) })),
+  ({ lease, ids }) => [{ lease, ids }],
+  ({ lease, ids }) =>
+    ids.slice(0, 100).map((id) => ({ lease, id, durationMs: MAX_DURATION_MS, isTrial: id % 2 === 0 })),
+  ({ lease, ids }) => ids.slice(0, 32).map((id) => ({ lease, id, reason: 'lost', error: '', next: MAX_DURATION_MS })),
+  ({ lease, ids }) =>
+    ids.slice(0, 32).map((id) => ({ lease, id, reason: 'failed', error: `${id}`.padEnd(100), next: 'never' })),
+  ({ topic }) => [{ topic, records: records(100, (index) => ({ delayMs: index * 1e9 })) }],
   ...constants({
     segmentOffset: 0,
     segmentFingerprint: 0,

@@ -18,6 +18,7 @@ import {
   PROTOCOL_VERSION,
   QUERY,
   REQUEST_NAMES,
+  type Received,
   requestFields,
   resultCodecOf,
 } from '@aeron/services/internal';
@@ -152,6 +153,11 @@ export class HostileCaller {
         this.successes.push({ name, topic: known.topic });
         this.#callerId = name === 'hello' ? Number(outcome.result) : this.#callerId;
         Object.assign(known, resultCodecOf(name).unpack(outcome.result));
+        const { leased } = known as Partial<Received>;
+        Object.assign(
+          known,
+          leased && { lease: leased.lease, received: leased.lease, ids: leased.ids, id: leased.ids[0] },
+        );
       }
     });
     return requestOf(id, known);

@@ -31,7 +31,7 @@ const OPENINGS: readonly (readonly BuiltInName[])[] = [
   [],
   ['aeron.acquire'],
   ['aeron.join', 'aeron.take'],
-  ['aeron.join', 'aeron.take', 'aeron.take'],
+  ['aeron.join', 'aeron.take', 'aeron.receive', 'aeron.take'],
 ];
 const TOPICS = [
   'open',

@@ -55,7 +55,7 @@ it('notices dead letters without a limit', () => {
 });
 
 it('notices held messages that count for the share of another key', () => {
-  replace(Holdings.prototype, 'mayHoldMore', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
+  replace(Holdings.prototype, 'roomLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
   return expectFinding('worker', hoards);
 });
 

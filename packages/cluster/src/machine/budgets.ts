@@ -12,10 +12,8 @@ import {
   decodeOutcome,
   encode,
   encodeOutcome,
-  type Failure,
   failure,
   LONGEST_MESSAGE,
-  messageOf,
   NIL,
   type Outcome,
   outcomeFields,
@@ -46,8 +44,6 @@ export interface Execution extends StoredOutcome {
   readonly hasRun?: boolean;
   /** No handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
-  /** The leader sends an answer of its own, instead of the outcome that all members store. */
-  readonly isAnswered?: boolean;
   /** The handler has published to a topic that has no room for now. */
   readonly waitsForRoom?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
@@ -105,12 +101,6 @@ export class Rejection {
 export function reject(code: CallErrorCode, message: string, data?: unknown): never {
   const { outcome, length } = refusal(code, message);
   throw new Rejection({ outcome: data === undefined ? outcome : { ...failure(code, message), data }, length });
-}
-
-/** What a caller is told about something that was thrown. */
-export function failureOf(thrown: unknown): Failure {
-  const outcome = thrown instanceof Rejection ? thrown.result.outcome : undefined;
-  return outcome !== undefined && outcome.code !== null ? outcome : failure('HANDLER_FAILED', messageOf(thrown));
 }
 
 /** The work of the running handler. */

@@ -27,7 +27,6 @@ export class Replies {
   readonly #messages: Reply[] = [];
   readonly #writer = new PackedWriter();
   readonly #requests: (() => void)[] = [];
-  readonly #leaderActs: (() => void)[] = [];
   /** The first error of the entry that is not a declared one. */
   #defect: AeronError | undefined;
 
@@ -73,11 +72,6 @@ export class Replies {
     list.hasError ||= code !== null;
   }
 
-  /** Runs on the leader alone, when the entry has ended. The members do not compare what it answers. */
-  onLeader(act: () => void): void {
-    this.#leaderActs.push(act);
-  }
-
   /** A request to the consensus module. */
   request(send: () => void): void {
     this.#requests.push(send);
@@ -118,12 +112,5 @@ export class Replies {
       }
     }
     this.#writer.clear();
-    if (this.#leaderActs.length > 0) {
-      const acts = this.#leaderActs.splice(0);
-      this.#cluster.asQuery(() => {
-        acts.forEach((act) => void act());
-        this.flush();
-      });
-    }
   }
 }

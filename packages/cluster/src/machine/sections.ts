@@ -6,7 +6,7 @@
 import { AeronError } from '@aeron/core';
 import { decodeAll, encode } from '@aeron/services/internal';
 
-const FORMAT = 'aeron-typed-4';
+const FORMAT = 'aeron-typed-5';
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
 const PIECE_LENGTH = 1024;
 /** Fits a message of the shortest term. */

@@ -63,8 +63,10 @@ export function transportOf(
       nowMs,
       epochMs: () => platform.clock.epochMs(),
       randomInt32: () => platform.host.randomInt32(),
-      after(delayMs, run) {
-        const timer = platform.scheduler.after(delayMs, run, false);
+      hostName: platform.host.hostName,
+      pid: platform.host.pid,
+      after(delayMs, run, keepsProcessAlive = false) {
+        const timer = platform.scheduler.after(delayMs, run, keepsProcessAlive);
         return () => platform.scheduler.cancel(timer);
       },
       // The Aeron client is replaced when its media driver has restarted.

@@ -56,9 +56,18 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   ): Promise<ServiceStatus>;
   /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
-  /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes,
-   * the handlers of workers and the positions of consumers. Other calls that wait fail with CLOSED. */
-  close(): Promise<void>;
+  /**
+   * Ends the session, and the media driver if the client has brought it. It first lets the handlers of workers and the
+   * bodies of `consume` loops finish. Then it waits up to 5 s for the cluster to confirm their results, and publishes.
+   * Other calls that wait fail with CLOSED.
+   */
+  close(options?: CloseOptions): Promise<void>;
+}
+
+/** The options of `close`. */
+export interface CloseOptions {
+  /** How long handlers that run may take to finish; default 5 s. */
+  readonly grace?: Duration | undefined;
 }
 
 /** All calls of a client of a typed service, whichever transport it has. */
@@ -100,8 +109,8 @@ export async function createClient<S extends Shape>(
   const calls = new Calls(transport);
   await (isStandby || calls.register(() => options));
   const link = new TopicLink(transport, calls);
-  const close = async (): Promise<void> => {
-    const finishing = link.finish();
+  const close = async (options?: CloseOptions): Promise<void> => {
+    const finishing = link.finish(options?.grace);
     if (finishing !== undefined) {
       await finishing;
     }

@@ -38,8 +38,11 @@ export interface ClientHost {
   epochMs(): number;
   /** The numbers must be unpredictable, because secrets are made of them. */
   randomInt32(): number;
-  /** Starts a timer that does not keep the process alive. @returns a function that cancels it. */
-  after(delayMs: number, run: () => void): () => void;
+  /** The name of the machine and the id of the process, for an operator. */
+  readonly hostName: string;
+  readonly pid: number;
+  /** Starts a timer. @returns a function that cancels it. */
+  after(delayMs: number, run: () => void, keepsProcessAlive?: boolean): () => void;
   /** Keeps a loop of awaited calls from starving the event loop. */
   readonly turns: {
     /** @returns what to await if this turn of the event loop is over. */

@@ -243,7 +243,8 @@ class Feeder {
   }
 
   #acquire(from: KnownStart | null): Promise<Acquired | null> {
-    return this.#source.link.command('aeron.acquire', { ...this.#named, from, instance: this.#instance }, PATIENT);
+    const { link } = this.#source;
+    return link.command('aeron.acquire', { ...this.#named, ...link.origin, from, instance: this.#instance }, PATIENT);
   }
 
   /** Freeing the name stores an offset. Only a new epoch makes sure that no command moves the consumer after that. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as applications see them, and how their values become records and back. */
 
+import type { Duration } from '@aeron/core/portable';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
@@ -9,6 +10,7 @@ import { decode, encode } from '../wire/encoding.ts';
 import { isName } from '../wire/fields.ts';
 import {
   type DecodedRecord,
+  dueMsOf,
   encodeRecord,
   headersLengthOf,
   MAX_HEADERS_LENGTH,
@@ -19,6 +21,7 @@ import {
   OWN_HEADER_PREFIX,
 } from '../wire/records.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
+import { boundedMs, timeMsOf } from './topic-link.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';
@@ -31,6 +34,8 @@ export interface MessageFacts {
   readonly timeMs: number;
   readonly key: string | undefined;
   readonly headers: MessageHeaders;
+  /** If it was published with `delay` or `at`: when workers get it, in ms since 1970. */
+  readonly dueMs?: number | undefined;
 }
 
 /** The contents of a message of a topic. */
@@ -55,6 +60,13 @@ export interface MessageOptions {
   readonly id?: string | undefined;
   /** At most 16 KiB. Names that begin with `aeron-` are reserved. */
   readonly headers?: MessageHeaders | undefined;
+  /**
+   * Workers get the message this long after it was stored. It does not hold up its key meanwhile. `read` and `consume`
+   * get it at once.
+   */
+  readonly delay?: Duration | undefined;
+  /** Like `delay`, for a time by the clock of the cluster. */
+  readonly at?: Date | undefined;
 }
 
 /** Makes the message of a record. A worker's has no checkpoint. @throws CallError INVALID_VALUE. */
@@ -73,7 +85,8 @@ export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) =
 
 /** Without a schema, a value is its bytes, even if its producer had a schema. */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
-  return ({ key, id, headers, value: bytes, isPacked }, offset, timeMs, checkpoint) => {
+  return (record, offset, timeMs, checkpoint) => {
+    const { key, id, headers, value: bytes, isPacked } = record;
     let value: unknown = bytes;
     if (schema === VERBATIM) {
       value = { key, id, headers, value: bytes, isPacked };
@@ -81,12 +94,29 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
       try {
         value = isPacked ? validate(schema, unpackedValue(bytes), 'value') : validate(schema, bytes, RAW_VALUE);
       } catch (cause) {
-        const advice = `To pass over it, go on from { offset: ${offset + 1} }`;
+        const advice = `To pass over it, read from { offset: ${offset + 1} }, or move a named consumer there with resetConsumer and delete its stored checkpoint`;
         const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${messageOf(cause)}. ${advice}`;
         throw new CallError('INVALID_VALUE', text, { outcome: 'not-applied', data: { offset }, cause });
       }
     }
-    return { offset, timeMs, key, id, headers, value, checkpoint };
+    return { offset, timeMs, key, id, headers, value, checkpoint, dueMs: dueMsOf(record, timeMs) };
+  };
+}
+
+/** A message may be a dead letter just because it does not fit the schema. That must not end a loop over them. */
+export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
+  return (record, offset, timeMs, checkpoint) => {
+    try {
+      return decodeMessage(record, offset, timeMs, checkpoint);
+    } catch (error) {
+      const { key, id, headers, value, isPacked } = record;
+      const stored = isPacked ? decode(value) : undefined;
+      const invalid = {
+        problem: messageOf((error as Error).cause ?? error),
+        value: stored === undefined ? value : stored,
+      };
+      return { offset, timeMs, key, id, headers, value: undefined, checkpoint, invalid };
+    }
   };
 }
 
@@ -113,7 +143,7 @@ function unpackedValue(bytes: Uint8Array): unknown {
 export function recordOf(
   schema: Schema | undefined,
   given: unknown,
-  { key, id, headers }: MessageOptions,
+  { key, id, headers, delay, at }: MessageOptions,
   isTraced = true,
 ): Buffer {
   if (schema === VERBATIM) {
@@ -126,7 +156,12 @@ export function recordOf(
     headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
     value: schema === undefined ? plainBytes(given) : packedBytes(schema, given),
     isPacked: schema !== undefined,
+    delayMs: delay === undefined ? delay : boundedMs('delay', delay, 0),
+    atMs: at === undefined ? at : timeMsOf('at', at),
   });
+  if (delay !== undefined && at !== undefined) {
+    throw invalid(`a message can have a delay or a time, but not both: delay=${delay} at=${at.toISOString()}`);
+  }
   if (record.length > MAX_RECORD_LENGTH) {
     throw invalid(`the message is too long: length=${record.length} maxLength=${MAX_RECORD_LENGTH}`);
   }

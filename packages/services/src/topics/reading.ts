@@ -3,7 +3,7 @@
  * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
  * messages, so a failover can cause neither gaps nor repeats.
  */
-import { AeronError, fail, isAeronError } from '@aeron/core/portable';
+import { fail, isAeronError } from '@aeron/core/portable';
 import { invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
@@ -226,6 +226,11 @@ export async function* read<Item>(
 /** The time in which one instance has the name of a consumer. It stores the position in the background. */
 class Tenure {
   readonly epoch: number;
+  /** An earlier instance has done the messages before it, and has reported that late. */
+  lateOffset = 0;
+  /** Whether the body of the loop has a message. */
+  isHandling = false;
+  #onHandled: (() => void) | undefined;
   /** The messages before it are done. */
   #offset: number;
   #storedOffset: number;
@@ -252,7 +257,23 @@ class Tenure {
     this.#offset = acquired.offset;
     this.#storedOffset = acquired.offset;
     this.#confirmedMs = acquired.sentMs;
+    source.link.handlers.add(this.#untilHandled);
     source.link.beforeClose.add(this.end);
+  }
+
+  readonly #untilHandled = (): Promise<void> | undefined => {
+    const earlier = this.#onHandled;
+    return this.isHandling
+      ? new Promise((resolve) => {
+          this.#onHandled = () => resolve(earlier?.());
+        })
+      : undefined;
+  };
+
+  /** The body of the loop has ended, or has left the loop. */
+  onHandled(): void {
+    this.isHandling = false;
+    this.#onHandled?.();
   }
 
   onDone(offset: number): void {
@@ -280,9 +301,10 @@ class Tenure {
     return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
   }
 
-  /** Stores the position, and frees the name. */
+  /** Stores the position, and frees the name. If a message is unfinished, only the end of the session frees it. */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
+    this.#source.link.handlers.delete(this.#untilHandled);
     this.#source.link.beforeClose.delete(this.end);
     this.#ending ??= this.#commit(true).catch((error) => {
       // The name is no longer ours, or the cluster frees it with the session.
@@ -317,8 +339,16 @@ class Tenure {
       this.#checkHistory();
       const offset = this.#offset;
       const sentMs = link.nowMs();
-      const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset, isLast };
-      await link.command('aeron.commit', input, { timeoutMs: WITHOUT_END });
+      const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
+      const isWanted = (): boolean => this.#ending === undefined;
+      try {
+        this.lateOffset = await link.tell('aeron.commit', { ...input, isLast: isLast && !this.isHandling }, isWanted);
+      } catch (error) {
+        if (isLast && hasCode(error, 'FENCED') && offset > this.#storedOffset) {
+          await link.tell('aeron.commitLate', input, isWanted);
+        }
+        throw error;
+      }
       this.#storedOffset = offset;
       this.#confirmedMs = sentMs;
     };
@@ -338,7 +368,11 @@ async function acquire(source: Source, consumer: string, { from, signal }: Consu
     // The command goes on after the signal, because a name that it gets must be given back.
     const asking = link
       .withStart(topic, from, signal, (start) =>
-        link.command('aeron.acquire', { topic, consumer, from: start, instance }, { timeoutMs: WITHOUT_END }),
+        link.command(
+          'aeron.acquire',
+          { topic, consumer, from: start, instance, ...link.origin },
+          { timeoutMs: WITHOUT_END },
+        ),
       )
       .then(
         (acquired) =>
@@ -408,6 +442,11 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
     try {
       const acquired = await acquire(source, consumer, plan, checkHistory);
       tenure = acquired.tenure;
+      if (acquired.lost !== null && plan.checkpoint === undefined) {
+        const facts = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
+        const { host, pid } = acquired.lost;
+        link.warn(`messages may come again, because an instance has not finished: ${facts} host=${host} pid=${pid}`);
+      }
       cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
       for (;;) {
         const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a consumer has ended');
@@ -420,7 +459,12 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
           if (link.isClosing) {
             return;
           }
-          yield item;
+          // A stored checkpoint is the truth, whatever an earlier instance has believed.
+          if (offset >= tenure.lateOffset || plan.checkpoint !== undefined) {
+            tenure.isHandling = true;
+            yield item;
+            tenure.onHandled();
+          }
           tenure.onDone(offset + 1);
         }
         tenure.onDone(nextOffset);
@@ -434,8 +478,9 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
         return rethrowUnlessClosed(error, signal);
       }
       const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
-      link.report(new AeronError('CLUSTER', text, { category: 'WARN', cause: error }));
+      link.warn(text, error);
     } finally {
+      tenure?.onHandled();
       cursor?.close();
       await (tenure && link.linger(tenure.end()));
     }

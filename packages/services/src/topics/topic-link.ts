@@ -2,7 +2,15 @@
 /**
  * What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does.
  */
-import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
+import {
+  AeronError,
+  DURATION_FORMS,
+  type Duration,
+  parseDurationMs,
+  parseSize,
+  SIZE_FORMS,
+  type Size,
+} from '@aeron/core/portable';
 import type { Schema } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
@@ -13,7 +21,7 @@ import {
   type CallResult,
   resultCodecOf,
 } from '../wire/built-in-calls.ts';
-import { CallError } from '../wire/call-error.ts';
+import { CallError, messageOf } from '../wire/call-error.ts';
 import { decodeAgedOutcome, QUERY } from '../wire/envelope.ts';
 import { between, COUNT, isCount } from '../wire/fields.ts';
 import {
@@ -24,12 +32,15 @@ import {
   type Start,
   TOPIC_NAME_RULE,
 } from '../wire/topic-values.ts';
+import { type InstanceOrigin, MAX_HOST_LENGTH } from '../wire/work-values.ts';
 
 /**
  * How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and
  * results.
  */
 const LINGER_MS = 5000;
+const DEFAULT_GRACE_MS = 5000;
+const FULL_DISK_WAIT_MS = 1000;
 /** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
@@ -54,6 +65,9 @@ export class TopicLink {
   readonly calls: Calls;
   /** The bytes of messages that fit one request or answer. */
   readonly batchLength: number;
+  readonly origin: InstanceOrigin;
+  /** Each stops a worker or a consumer. @returns what to await if its handlers still run. */
+  readonly handlers = new Set<() => Promise<unknown> | undefined>();
   /** Each gives the cluster what it has yet to learn. */
   readonly beforeClose = new Set<() => Promise<unknown>>();
   /** The commands of the service, by the functions that the client has for them. */
@@ -64,6 +78,8 @@ export class TopicLink {
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
   #lastReader = 0;
+  #lastTrial: Promise<unknown> = Promise.resolve();
+  #isDiskFull = false;
 
   constructor(transport: CallTransport, calls: Calls) {
     this.#transport = transport;
@@ -71,6 +87,7 @@ export class TopicLink {
     this.isStandby = transport.isStandby;
     this.batchLength = transport.batchLength;
     this.calls = calls;
+    this.origin = { host: this.host.hostName.slice(0, MAX_HOST_LENGTH), pid: this.host.pid };
     transport.onSessionLost(() => {
       this.sessionLostMs = this.nowMs();
     });
@@ -113,6 +130,41 @@ export class TopicLink {
 
   report(error: Error): void {
     this.host.report(error);
+  }
+
+  warn(text: string, cause?: unknown): void {
+    this.report(new AeronError('CLUSTER', text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
+  }
+
+  /** The workers of a client share a process. So they try their suspects one at a time. See ADR 269. */
+  inTrialTurn(run: () => Promise<void>): Promise<void> {
+    const ended = this.#lastTrial.then(run);
+    this.#lastTrial = ended.catch(() => undefined);
+    return ended;
+  }
+
+  /** Sends a command that tells of finished work. A full disk only delays it, for as long as it is wanted. */
+  async tell<Name extends BuiltInCommand>(
+    name: Name,
+    input: CallInput<Name>,
+    isWanted: () => boolean,
+  ): Promise<CallResult<Name>> {
+    for (;;) {
+      try {
+        const result = await this.command(name, input, { timeoutMs: Number.POSITIVE_INFINITY });
+        this.#isDiskFull = false;
+        return result;
+      } catch (error) {
+        if (!(hasCode(error, 'DISK_FULL') && isWanted())) {
+          throw error;
+        }
+        if (!this.#isDiskFull) {
+          this.#isDiskFull = true;
+          this.warn(`workers and consumers wait until the cluster has disk space: ${messageOf(error)}`, error);
+        }
+      }
+      await new Promise<void>((resolve) => this.host.after(FULL_DISK_WAIT_MS, resolve, true));
+    }
   }
 
   /** @throws CallError READ_ONLY at a standby. */
@@ -236,17 +288,25 @@ export class TopicLink {
   /**
    * Waits for something that only tells the cluster what is done. Without a leader, the program must be able to end.
    */
-  async linger(pending: Promise<unknown>): Promise<void> {
+  async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
     let cancel = (): void => undefined;
     const overdue = new Promise<void>((resolve) => {
-      cancel = this.after(LINGER_MS, resolve);
+      cancel = this.host.after(Math.min(limitMs, 2 ** 31 - 1), resolve, true);
     });
     await Promise.race([pending, overdue]).finally(cancel);
   }
 
   /** @returns what to await before the client closes; undefined if there is nothing. */
-  finish(): Promise<void> | undefined {
+  finish(grace: Duration = DEFAULT_GRACE_MS): Promise<void> | undefined {
+    const graceMs = boundedMs('grace', grace, 0);
     this.isClosing = true;
+    const running = [...this.handlers].flatMap((stop) => stop() ?? []);
+    return running.length === 0
+      ? this.#deliverResults()
+      : this.linger(Promise.all(running), graceMs).then(() => this.#deliverResults());
+  }
+
+  #deliverResults(): Promise<void> | undefined {
     const pending = Array.from(this.beforeClose, (finish) => finish());
     return pending.length === 0 ? undefined : this.linger(Promise.allSettled(pending));
   }
@@ -280,6 +340,15 @@ export function boundedMs(name: string, given: Duration, minMs: number): number 
     throw invalid(`expected from ${minMs} ms to 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
   }
   return durationMs;
+}
+
+export function timeMsOf(name: string, given: Date): number {
+  // Not `instanceof`: a test runner has more than one Date.
+  const timeMs = (given as Date | undefined)?.getTime?.();
+  if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
+    throw invalid(`expected a Date in the 200 years from 1970 on: ${name}=${String(given)}`);
+  }
+  return timeMs;
 }
 
 export function boundedBytes(name: string, given: Size, minLength: number): number {

@@ -4,11 +4,11 @@ import type { Duration, Size } from '@aeron/core/portable';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
 import type { ConsumerInfo, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
+import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { Position } from './topic-link.ts';
-import type { Delivered, FailedDelivery } from './worker.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {
@@ -86,17 +86,18 @@ export interface WorkOptions {
   readonly from?: ConsumeOptions['from'];
   /** The handlers that this instance runs at the same time; default 10. */
   readonly concurrency?: number | undefined;
-  /** A message that is not done after this time counts as failed; default 30 s. */
+  /** A handler that has not ended after this time has failed, and frees its place; default 30 s. */
   readonly deadline?: Duration | undefined;
   /**
-   * A message that has failed this often becomes a dead letter; default 5. The instance that has started last decides.
+   * A message that has failed this often becomes a dead letter; default 5. This option and the two waits hold for all
+   * workers of the consumer. The last one that has given a value decides.
    */
   readonly maxDeliveries?: number | undefined;
-  /** The wait after the first failure; default 1 s. It doubles with each further one. */
+  /** The wait after the first failure; default 1 s. It doubles with each further one, and has jitter. */
   readonly backoff?: Duration | undefined;
-  /** The longest wait; default 5 minutes. */
+  /** The longest wait; default 5 minutes, or 16 times `backoff` if that is more. */
   readonly maxBackoff?: Duration | undefined;
-  /** Called for each failure. By default, the client's `errorHandler` gets it. */
+  /** Called for each failure, and so for each repeat. By default, the client's `errorHandler` gets it. */
   readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
   /** Stops the worker. It takes no more messages, and resolves when its handlers have ended. */
   readonly signal?: AbortSignal | undefined;
@@ -162,9 +163,9 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**
    * The topic with the dead letters of a shared consumer. Each has the headers `aeron-offset`, `aeron-time-ms`,
-   * `aeron-deliveries` and `aeron-error`.
+   * `aeron-deliveries`, `aeron-reason` and `aeron-error`.
    */
-  deadLetters(consumer: string): DeadLetterTopic<Body>;
+  deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Buffer> ? Body : DeadLetter<Body>>;
   /** Gives a shared consumer its dead letters again. No other consumer gets them. @returns their number. */
   redeliver(consumer: string, options?: CallOptions): Promise<number>;
 }
@@ -176,6 +177,14 @@ export interface ManagedTopic {
   /** Deletes the topic with its messages, its consumers and its dead letters. */
   delete(options?: CallOptions): Promise<void>;
 }
+
+/** The contents of a dead letter. One that does not fit the schema has `invalid` in place of its value. */
+export type DeadLetter<Body> =
+  Body extends Contents<unknown>
+    ?
+        | (Body & { readonly invalid?: undefined })
+        | (Contents<undefined> & { readonly invalid: { readonly problem: string; readonly value: unknown } })
+    : Body;
 
 /** The dead letters of one consumer. */
 export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redeliver'> & ManagedTopic;
@@ -203,6 +212,9 @@ export interface Topic<Output = Buffer, Input = Uint8Array | string>
 
 /** A message of a topic, as a loop gets it. */
 export type Message<Value = Buffer> = Stored<Contents<Value>>;
+
+/** A message of a topic, as the handler of a worker gets it. */
+export type WorkMessage<Value = Buffer> = MessageFacts & Contents<Value> & Delivered;
 
 /** The calls of a client for the topics of a service that has them. */
 export interface TopicCalls {

@@ -11,12 +11,15 @@ import {
   MAX_FILTER_COUNT,
   type OpenedTopic,
   PLAIN_NAME,
+  parseTopicName,
   TOPIC_NAME,
   TOPIC_NAME_RULE,
   type TopicInfo,
 } from '../wire/topic-values.ts';
+import { MAX_CONCURRENCY } from '../wire/work-values.ts';
+import type { OutputOptions } from './delivery.ts';
 import { type FeedOptions, feed } from './feed.ts';
-import { decodeEvent, type MessageFacts, recordOf, valueDecoder } from './messages.ts';
+import { decodeEvent, letterDecoder, type MessageFacts, recordOf, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
 import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
@@ -41,9 +44,9 @@ import type {
 } from './topic-types.ts';
 import { Worker } from './worker.ts';
 
-const MAX_CONCURRENCY = 10_000;
 const CALL_NAMES = ['signal', 'timeoutMs'];
-const PUBLISH_NAMES = ['key', 'id', 'headers', ...CALL_NAMES];
+const OUTPUT_NAMES = ['key', 'headers', 'delay', 'at'];
+const PUBLISH_NAMES = ['id', ...OUTPUT_NAMES, ...CALL_NAMES];
 const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
 const NO_OPTIONS = {};
 
@@ -71,7 +74,9 @@ class TopicHandle {
     this.#link = link;
     this.#contents = contents;
     this.#producerOf = producerOf;
-    this.#source = { link, topic: name, decode: contents instanceof Map ? decodeEvent : valueDecoder(name, contents) };
+    const decode = contents instanceof Map ? decodeEvent : valueDecoder(name, contents);
+    const isDeadLetters = parseTopicName(name).deadLettersOf !== undefined;
+    this.#source = { link, topic: name, decode: isDeadLetters ? letterDecoder(decode) : decode };
   }
 
   publish(value: unknown, options: PublishOptions = NO_OPTIONS): Promise<Published> {
@@ -110,18 +115,28 @@ class TopicHandle {
     }
     refuseUnknown('work', options, WORK_NAMES);
     requireName('consumer', consumer);
-    const { concurrency = 10, deadline = '30s', maxDeliveries = 5, backoff = '1s', maxBackoff = '5m' } = options;
+    const { concurrency = 10, deadline = '30s', maxDeliveries, backoff, maxBackoff, onError } = options;
+    const policy = {
+      maxDeliveries: maxDeliveries === undefined ? null : countOf('maxDeliveries', maxDeliveries),
+      backoffMs: backoff === undefined ? null : boundedMs('backoff', backoff, 0),
+      maxBackoffMs: maxBackoff === undefined ? null : boundedMs('maxBackoff', maxBackoff, 0),
+    };
+    if ((policy.backoffMs ?? 0) > (policy.maxBackoffMs ?? Number.POSITIVE_INFINITY)) {
+      throw invalid(`the first wait is longer than the longest: backoff=${backoff} maxBackoff=${maxBackoff}`);
+    }
+    if (onError !== undefined && typeof onError !== 'function') {
+      throw invalid(`onError must be a function: type=${typeof onError}`);
+    }
     const worker = new Worker(this.#source, {
       consumer,
       from: newConsumerStart(this.#link, options.from),
       concurrency: countOf('concurrency', concurrency, MAX_CONCURRENCY),
       deadlineMs: boundedMs('deadline', deadline, 100),
-      maxDeliveries: countOf('maxDeliveries', maxDeliveries),
-      backoffMs: boundedMs('backoff', backoff, 0),
-      maxBackoffMs: boundedMs('maxBackoff', maxBackoff, 0),
-      onError: options.onError,
+      policy,
+      onError,
       signal: options.signal,
       handle,
+      outputOf: (topic, value, given) => this.#outputOf(topic, value, given),
     });
     await worker.run();
   }
@@ -185,6 +200,15 @@ class TopicHandle {
 
   delete(options?: CallOptions): Promise<void> {
     return this.#link.command('aeron.delete', { topic: this.name }, options);
+  }
+
+  #outputOf(topic: object, value: unknown, options: OutputOptions) {
+    if (!(topic instanceof TopicHandle && topic.#link === this.#link && PLAIN_NAME.accepts(topic.name))) {
+      throw invalid(`a handler can publish only to a topic that its own client has opened: topic=${this.name}`);
+    }
+    refuseUnknown('publish in a handler', options, OUTPUT_NAMES);
+    const record = recordOf(isSchema(topic.#contents) ? topic.#contents : undefined, value, options);
+    return { topic: topic.name, record };
   }
 
   #named(consumer: string): { readonly topic: string; readonly consumer: string } {

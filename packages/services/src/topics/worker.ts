@@ -1,442 +1,546 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One instance of a shared consumer. It has one `aeron.take` on its way at a time, which reports what has become of its
- * messages and asks for more. See ADR 240.
+ * One instance of a shared consumer. It decides when a handler begins, when it is overdue, and when the cluster is
+ * told. The cluster decides what follows from that. See ADR 268 and ADR 269.
  */
 
-import { AeronError, type Duration, fail } from '@aeron/core/portable';
-import { CallError, messageOf } from '../wire/call-error.ts';
-import { bufferOf, type DecodedRecord, decodeRecord } from '../wire/records.ts';
-import {
-  MAX_ERROR_LENGTH,
-  MAX_FAILED_COUNT,
-  MAX_TAKE_COUNT,
-  type RetryPolicy,
-  type Settlement,
-  type Start,
-  type Taken,
-  type TakeResult,
-} from '../wire/topic-values.ts';
+import { AeronError, type Duration } from '@aeron/core/portable';
+import { CallError } from '../wire/call-error.ts';
+import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
-import type { MessageFacts } from './messages.ts';
-import { type Source, untilAborted } from './reading.ts';
+import { type FailedMessage, type Leased, MAX_TAKE_COUNT, type RepeatReason } from '../wire/work-values.ts';
+import { Delivery, type DeliveryHost, errorTextOf, type FailedDelivery, Holding } from './delivery.ts';
+import type { Source } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';
+import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/**
- * A worker asks in advance for the messages that it will handle during its next request, but for no longer than this.
- */
+/** A worker takes in advance the messages that it will handle during one request, but for no longer than this. */
 const MAX_AHEAD_MS = 20;
 /** A message that no handler has begun is given back after this time, or a quarter of its deadline. */
 const MAX_QUEUED_MS = 1000;
+/** A busy worker collects its results for at most this long, whether or not its earlier takes were answered. */
+const REPORT_MS = 20;
+const MAX_PENDING_COUNT = 2;
+/** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
+const BLOCKED_MS = 250;
 /** The weight of the last handler in the estimate of their duration. */
 const SMOOTHING = 0.1;
-const MIN_HANDLER_MS = 0.01;
-/** Upper bound for an entry of a report, besides its text. */
-const REPORT_ENTRY_LENGTH = 36;
+const MIN_HANDLER_MS = 0.001;
+/** Nobody else could report the causes of these repeats. */
+const UNREPORTED: Partial<Record<RepeatReason, string>> = {
+  lost: 'its worker has crashed, or was blocked or cut off for longer than the deadline',
+  order: 'an earlier message of its key had to come again',
+  kept: 'its dead letter could not be written. Check the disks, and the limits for dead letters',
+};
 
-/** What a worker's message has besides its contents. */
-export interface Delivered {
-  /** 1 for the first delivery. */
-  readonly deliveryCount: number;
-  /**
-   * Fires when the deadline passes or the client closes. From then on, another worker can get the message and its key.
-   */
-  readonly signal: AbortSignal;
-  /**
-   * Moves the deadline to this long from now; by default, to the worker's `deadline`.
-   *
-   * @throws CallError FENCED if the deadline has passed already.
-   */
-  extend(duration?: Duration): Promise<void>;
-}
-
-export interface WorkPlan extends RetryPolicy {
-  readonly consumer: string;
-  readonly from: Start;
+export interface WorkPlan extends Membership, Pick<DeliveryHost, 'outputOf'> {
   readonly concurrency: number;
-  readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   readonly handle: (message: never) => unknown;
   readonly onError: ((error: unknown, facts: FailedDelivery) => void) | undefined;
 }
 
-/** The message whose handler has failed. */
-export interface FailedDelivery {
-  readonly offset: number;
-  readonly key: string | undefined;
-  readonly deliveryCount: number;
-  /** Whether it becomes a dead letter. */
-  readonly isLast: boolean;
+interface Timer {
+  readonly dueMs: number;
+  readonly cancel: () => void;
 }
 
-/** A message that this worker holds. */
-interface Holding {
-  readonly taken: Taken;
-  readonly record: DecodedRecord;
-  /** When its request was sent. The cluster counts the deadline from a later time. */
-  readonly sentMs: number;
-  deadlineMs: number;
-  isOverdue: boolean;
-  abort: AbortController | undefined;
-}
-
-interface Extension {
-  readonly holding: Holding;
-  readonly durationMs: number;
-  readonly resolve: () => void;
-  readonly reject: (error: unknown) => void;
-}
-
-/** A class, because an object literal with a getter costs more than all the rest of a delivery. */
-class Delivery implements Delivered {
-  readonly deliveryCount: number;
-  readonly extend: Delivered['extend'];
-  readonly #holding: Holding;
-
-  constructor(holding: Holding, extend: Delivered['extend']) {
-    this.deliveryCount = holding.taken.deliveryCount;
-    this.extend = extend;
-    this.#holding = holding;
-  }
-
-  /** It is made on demand, because few handlers ask for it. */
-  get signal(): AbortSignal {
-    this.#holding.abort ??= new AbortController();
-    return this.#holding.abort.signal;
-  }
-}
-
-export class Worker {
+export class Worker implements WorkerListener, DeliveryHost {
+  readonly outputOf: DeliveryHost['outputOf'];
   readonly #source: Source;
   readonly #plan: WorkPlan;
-  readonly #queued: Holding[] = [];
+  readonly #calls: WorkerLink;
+  readonly #checkHistory: () => void;
+  /** The messages from `#next` on can begin. */
+  #queue: Holding[] = [];
+  #next = 0;
+  /** It also counts the followers of other messages. */
+  #queuedCount = 0;
+  readonly #suspects = new Set<Holding>();
+  /** The handlers that have returned a promise, and are not overdue. */
   readonly #running = new Set<Holding>();
-  readonly #done: number[] = [];
-  readonly #failed: Settlement['failed'][number][] = [];
-  readonly #returned: number[] = [];
-  readonly #extensions: Extension[] = [];
-  readonly #abort = new AbortController();
+  /** The places that a suspect keeps from the other messages. */
+  #reservedCount = 0;
+  /** The conditions for which somebody waits. */
+  readonly #waits = new Map<() => boolean, () => void>();
   #handlerMs = WITHOUT_END;
-  #requestMs = 0;
-  /** The events of the last take that this caller may not see. They cost no handler, so it asks for as many more. */
-  #hiddenCount = 0;
-  #mayHaveWork = true;
-  /**
-   * The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without
-   * room.
-   */
-  #owesRequest = false;
-  /** The reader id of the wait for work. */
-  #awaiting: number | undefined;
+  /** A confirmed take has renewed all leases until then. */
+  #leaseEndMs = 0;
+  /** When the results that have not been sent began to collect. */
+  #collectingMs = 0;
+  #isScheduled = false;
+  #awaitsTurn = false;
+  #isStarting = false;
   #isStopping = false;
-  #isClosing = false;
   #failure: { readonly error: unknown } | undefined;
-  #wake: (() => void) | undefined;
-  /** The worker has stopped, and no handler runs. */
-  #onHandled: (() => void) | undefined;
-  #timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
+  #timer: Timer | undefined;
+  #cancelReport: (() => void) | undefined;
 
   constructor(source: Source, plan: WorkPlan) {
     this.#source = source;
     this.#plan = plan;
+    this.outputOf = plan.outputOf;
+    this.#checkHistory = source.link.watchHistory(source.topic, plan.consumer);
+    this.#calls = new WorkerLink(source, plan, this, this.#checkHistory);
   }
 
   async run(): Promise<void> {
-    const { link, topic } = this.#source;
-    const { consumer, from, maxDeliveries, backoffMs, maxBackoffMs, signal } = this.#plan;
-    const checkHistory = link.watchHistory(topic, consumer);
-    const stop = (): void => this.#stop();
-    const finish = async (): Promise<void> => {
+    const { link } = this.#source;
+    const { signal } = this.#plan;
+    const calls = this.#calls;
+    const handled = this.#until(() => this.#isStopping && this.#running.size === 0);
+    const reported = handled.then(() => this.#until(() => calls.pendingCount === 0 && !calls.wantsTake));
+    const stop = (): Promise<void> | undefined => {
       this.#stop();
-      await link.linger(ended);
-      this.#isClosing = true; // a handler that still runs can't report any more
-      this.#wake?.();
+      return this.#running.size > 0 || this.#isStarting ? handled : undefined;
     };
-    const fields = { topic, consumer, maxDeliveries, backoffMs, maxBackoffMs };
-    const joined = link.withStart(topic, from, signal, (start) =>
-      link.command('aeron.join', { ...fields, from: start }, { signal, timeoutMs: WITHOUT_END }),
-    );
-    const ended = untilAborted(joined, signal)
-      .then(() => this.#exchange(checkHistory))
-      .catch((error) => this.#fail(error));
+    // A handler that still runs keeps its lease, so nobody takes over before its deadline.
+    const finish = (): Promise<void> => {
+      this.#stop();
+      this.#running.forEach((holding) => void this.#giveUp(holding, 'its client was closed'));
+      return reported;
+    };
+    if (signal?.aborted) {
+      return;
+    }
     signal?.addEventListener('abort', stop);
+    link.handlers.add(stop);
     link.beforeClose.add(finish);
     link.loopCount++;
-    const handled = new Promise<void>((resolve) => {
-      this.#onHandled = resolve;
-    });
-    await Promise.race([ended, handled]);
-    await link.linger(ended);
+    void calls.run();
+    await handled;
+    await link.linger(reported);
+    calls.close();
     link.loopCount--;
+    link.handlers.delete(stop);
     link.beforeClose.delete(finish);
     signal?.removeEventListener('abort', stop);
     this.#timer?.cancel();
-    for (const holding of this.#running) {
-      this.#lose(holding, 'the worker has ended');
-    }
-    for (const { holding, reject } of this.#extensions.splice(0)) {
-      reject(this.#lostError(holding, 'the worker has ended'));
-    }
-    const error = this.#failure?.error;
-    if (this.#failure !== undefined && !hasCode(error, 'CLOSED') && !(signal?.aborted && error === signal.reason)) {
-      checkHistory();
-      throw error;
+    this.#cancelReport?.();
+    if (this.#failure !== undefined && !hasCode(this.#failure.error, 'CLOSED')) {
+      this.#checkHistory();
+      throw this.#failure.error;
     }
   }
 
-  /** Runs until the worker has stopped, and has reported all its messages. */
-  async #exchange(checkHistory: () => void): Promise<void> {
-    for (;;) {
-      const hasReport = this.#done.length + this.#failed.length + this.#returned.length + this.#extensions.length > 0;
-      if (hasReport || this.#owesRequest || (this.#mayHaveWork && this.#wantedCount > 0)) {
-        this.#owesRequest = false;
-        checkHistory();
-        await this.#take();
-      } else if (this.#isStopping && (this.#running.size === 0 || this.#isClosing)) {
-        return;
-      } else {
-        this.#awaitWork();
-        await new Promise<void>((resolve) => {
-          this.#wake = resolve;
-        });
-      }
-    }
-  }
-
-  get #wantedCount(): number {
+  onTake() {
     const { concurrency } = this.#plan;
-    const aheadCount = Math.floor((concurrency * Math.min(this.#requestMs, MAX_AHEAD_MS)) / this.#handlerMs);
-    const count = concurrency + Math.min(aheadCount, MAX_TAKE_COUNT) - this.#running.size - this.#queued.length;
-    return this.#isStopping || count <= 0 ? 0 : Math.min(count + this.#hiddenCount, MAX_TAKE_COUNT);
+    const aheadRatio = Math.min(this.#calls.requestMs, MAX_AHEAD_MS) / this.#handlerMs;
+    this.#collectingMs = this.#source.link.nowMs();
+    return this.#isStopping || this.#reservedCount === WITHOUT_END
+      ? { concurrency: 0, aheadCount: 0, runLength: 1 }
+      : {
+          concurrency,
+          aheadCount: Math.min(Math.floor(concurrency * aheadRatio), MAX_TAKE_COUNT),
+          runLength: Math.min(1 + Math.floor(aheadRatio), MAX_TAKE_COUNT),
+        };
   }
 
-  async #take(): Promise<void> {
-    const { link, topic } = this.#source;
-    const { consumer, deadlineMs } = this.#plan;
-    const reportCount = Math.min(MAX_TAKE_COUNT, Math.floor(link.batchLength / REPORT_ENTRY_LENGTH / 4));
-    const extensions = this.#extensions.splice(0, reportCount);
-    const input = {
-      topic,
-      consumer,
-      count: this.#wantedCount,
-      maxLength: Math.min(link.batchLength, link.readLength),
-      deadlineMs,
-      done: this.#done.splice(0, reportCount),
-      failed: this.#failed.splice(
-        0,
-        Math.min(MAX_FAILED_COUNT, Math.ceil((reportCount * REPORT_ENTRY_LENGTH) / (4 * MAX_ERROR_LENGTH))),
-      ),
-      returned: this.#returned.splice(0, reportCount),
-      extended: extensions.map(({ holding, durationMs }) => ({ lease: holding.taken.lease, durationMs })),
+  onLeased({ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, repeats, hidden, ...rest }: Leased): void {
+    const arrivedMs = this.#source.link.nowMs();
+    const records = bufferOf(rest.records);
+    const leasedMs = Math.min(startMs, arrivedMs);
+    const batch = {
+      lease,
+      records,
+      maxDeliveries,
+      arrivedMs,
+      endMs: leasedMs + this.#plan.deadlineMs + LEASE_SLACK_MS,
     };
-    const sentMs = link.nowMs();
-    this.#mayHaveWork = false;
-    const result = await link.command('aeron.take', input, { timeoutMs: WITHOUT_END }).catch((error) => {
-      for (const { reject } of extensions) {
-        reject(error);
+    const holdings: Holding[] = [];
+    for (let index = 0, start = 0, hiddenAt = 0, repeatAt = 0; index < ids.length; index++) {
+      const isHidden = hiddenAt < hidden.length && hidden[hiddenAt] === index;
+      const id = ids[index] as number;
+      const holding = new Holding(batch, id, offsets[index] as number, timesMs[index] as number, isHidden ? -1 : start);
+      const before = follows[index] as number;
+      holding.repeat =
+        repeatAt < repeats.length && repeats[repeatAt]?.index === index ? repeats[repeatAt++] : undefined;
+      holdings.push(holding);
+      hiddenAt += isHidden ? 1 : 0;
+      start = isHidden ? start : recordEndOf(records, start);
+      if (holding.repeat?.isSuspect) {
+        this.#suspects.add(holding);
+        this.#checkAt(arrivedMs + this.#plan.deadlineMs / 2);
+        this.#source.link.inTrialTurn(() => this.#try(holding)).catch((error) => this.onFailure(error));
+        continue;
       }
-      if (!hasCode(error, 'MESSAGES_GONE')) {
-        throw error;
+      this.#queuedCount++;
+      if (before < 0) {
+        this.#queue.push(holding);
+      } else {
+        (holdings[before] as Holding).follower = holding;
       }
-      this.#fail(error); // the handlers that run can still report
-    });
-    if (result === undefined) {
+    }
+    this.#collectingMs = this.#calls.hasReport ? this.#collectingMs : arrivedMs;
+    this.#calls.renewedMs = Math.max(this.#calls.renewedMs, leasedMs);
+    this.onProgress();
+  }
+
+  onRenewed(endMs: number): void {
+    if (this.#running.size > 0 && this.#source.link.nowMs() >= this.#leaseEndMs) {
+      this.#checkTimes(); // the take may have come too late for them
+    }
+    this.#leaseEndMs = Math.max(this.#leaseEndMs, endMs);
+  }
+
+  /** Runs `#step` after the present microtasks, so that what happens together shares a take. */
+  onProgress(): void {
+    if (!this.#isScheduled) {
+      this.#isScheduled = true;
+      void Promise.resolve().then(this.#step);
+    }
+  }
+
+  onFailure(error: unknown): void {
+    this.#failure ??= { error };
+    this.#stop();
+  }
+
+  epochMs(): number {
+    return Math.floor(this.#source.link.host.epochMs());
+  }
+
+  async extend(holding: Holding, duration: Duration = this.#plan.deadlineMs): Promise<void> {
+    const durationMs = boundedMs('duration', duration, 1);
+    const sentMs = holding.state === 'running' ? await this.#extend(holding, durationMs, false) : undefined;
+    if (sentMs === undefined || holding.state === 'overdue') {
+      this.#loseLease(holding);
+      throw this.#lostError(holding, 'its deadline has passed, or its handler has ended');
+    }
+    holding.deadlineMs = Math.max(holding.deadlineMs, sentMs + durationMs);
+  }
+
+  readonly #step = (): void => {
+    this.#isScheduled = false;
+    if (this.#isStopping) {
+      this.#giveBackOlderThan(WITHOUT_END);
+      this.#suspects.forEach((holding) => void this.#calls.giveBack(holding));
+      this.#suspects.clear();
+    } else if (this.#startMore()) {
+      this.onProgress(); // a handler that is `async` but does not wait has ended by then
       return;
     }
-    const { messages, hasMore, lost } = result;
-    this.#requestMs = link.nowMs() - sentMs;
-    this.#mayHaveWork ||= hasMore;
-    for (const { holding, durationMs, resolve, reject } of extensions) {
-      if (lost.includes(holding.taken.lease) || holding.isOverdue) {
-        this.#lose(holding, 'its deadline has passed, or its consumer was reset');
-        reject(this.#lostError(holding, 'its deadline has passed, or its consumer was reset'));
-      } else {
-        holding.deadlineMs = Math.max(holding.deadlineMs, sentMs + durationMs);
+    const { link } = this.#source;
+    const calls = this.#calls;
+    const nowMs = link.nowMs();
+    while (calls.wantsTake) {
+      const isIdle = this.#queuedCount === 0 && calls.pendingCount < MAX_PENDING_COUNT;
+      if (!(isIdle || this.#isStopping || nowMs >= this.#collectingMs + REPORT_MS)) {
+        this.#cancelReport ??= link.after(this.#collectingMs + REPORT_MS - nowMs, () => {
+          this.#cancelReport = undefined;
+          this.onProgress();
+        });
+        break;
+      }
+      this.#report();
+    }
+    if (this.#queuedCount > 0) {
+      this.#checkAt(nowMs + this.#maxQueuedMs);
+    }
+    for (const [holds, resolve] of this.#waits) {
+      if (holds()) {
+        this.#waits.delete(holds);
         resolve();
       }
     }
-    for (const taken of messages) {
-      const record = decodeRecord(bufferOf(taken.record), 0);
-      this.#queued.push({ taken, record, sentMs, deadlineMs: sentMs + deadlineMs, isOverdue: false, abort: undefined });
-    }
-    this.#startMore();
-    this.#checkAt(sentMs + (this.#queued.length > 0 ? this.#maxQueuedMs : deadlineMs));
-    await this.#settleUnread(result);
+  };
+
+  #report(): void {
+    do {
+      void this.#calls.take();
+    } while (this.#calls.hasReport);
   }
 
-  /** Deals with the messages that this worker holds, but has not got. */
-  async #settleUnread({ hidden, unread, refusal }: TakeResult): Promise<void> {
-    this.#hiddenCount = hidden.length;
-    this.#done.push(...hidden);
-    this.#returned.push(...unread.map(({ lease }) => lease));
-    if (refusal?.code === 'BEING_REPAIRED') {
-      await this.#source.link.waitForRepair();
-    } else if (refusal !== null) {
-      this.#fail(new CallError(refusal.code, refusal.message, { outcome: 'not-applied', data: refusal.data }));
+  /** @returns whether it has done something. */
+  #startMore(): boolean {
+    const { link } = this.#source;
+    const { concurrency, deadlineMs } = this.#plan;
+    const calls = this.#calls;
+    const first = this.#next;
+    let nowMs = link.nowMs();
+    while (this.#next < this.#queue.length && this.#running.size + this.#reservedCount < concurrency) {
+      if (this.#isStopping) {
+        return true;
+      }
+      // The next handler may block. Before that, the cluster gets the results so far, and a whole lease.
+      const isDue = nowMs >= this.#collectingMs + REPORT_MS && calls.hasReport;
+      if (isDue || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
+        this.#report();
+        return true;
+      }
+      const turn = this.#awaitsTurn ? undefined : link.turn();
+      if (turn !== undefined) {
+        this.#awaitsTurn = true;
+        void turn.then(() => {
+          this.#awaitsTurn = false;
+          this.onProgress();
+        });
+      }
+      if (this.#awaitsTurn) {
+        break;
+      }
+      const holding = this.#queue[this.#next++] as Holding;
+      // After a failover or a pause of this process, most of a lease can be over.
+      if (nowMs >= holding.batch.arrivedMs + this.#maxQueuedMs || holding.coveredMs - nowMs < deadlineMs / 2) {
+        this.#giveBack(holding);
+      } else {
+        this.#queuedCount--;
+        nowMs = this.#begin(holding, nowMs);
+      }
     }
+    const hasStarted = this.#next !== first;
+    if (this.#next === this.#queue.length || this.#next >= MAX_TAKE_COUNT) {
+      this.#queue = this.#queue.slice(this.#next);
+      this.#next = 0;
+    }
+    return hasStarted;
+  }
+
+  /** @returns the time after the call of the handler. */
+  #begin(holding: Holding, startMs: number): number {
+    const { link, topic, decode } = this.#source;
+    const { consumer, handle, deadlineMs } = this.#plan;
+    const { batch, start, offset, timeMs, repeat } = holding;
+    let result: unknown;
+    holding.state = 'running';
+    holding.deadlineMs = startMs + deadlineMs;
+    this.#isStarting = true;
+    try {
+      if (start >= 0) {
+        if (repeat !== undefined && repeat.reason in UNREPORTED) {
+          this.#tell(holding, new AeronError('CLUSTER', UNREPORTED[repeat.reason] as string), repeat.reason, false);
+        }
+        const record = decodeRecord(batch.records, start);
+        const message = Object.assign(new Delivery(holding, this), decode(record, offset, timeMs, undefined));
+        const span = { topic, consumer, offset, traceparent: record.headers.traceparent };
+        result = inConsumerSpan(span, () => handle(message as never));
+      }
+    } catch (error) {
+      holding.choice ??= { next: null, error };
+    }
+    this.#isStarting = false;
+    if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') {
+      return this.#end(holding, startMs);
+    }
+    const end = (): void => {
+      this.#running.delete(holding);
+      this.#end(holding, startMs);
+      this.onProgress();
+    };
+    this.#running.add(holding);
+    this.#checkAt(Math.min(holding.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
+    Promise.resolve(result).then(end, (error) => {
+      holding.choice ??= { next: null, error };
+      end();
+    });
+    return link.nowMs();
+  }
+
+  /** Success counts also after the deadline. A failure has been reported by then. @returns the time. */
+  #end(holding: Holding, startMs: number): number {
+    const { choice, follower, outputs } = holding;
+    const nowMs = this.#source.link.nowMs();
+    const wasOverdue = holding.state === 'overdue';
+    const earlierMs = this.#handlerMs === WITHOUT_END ? nowMs - startMs : this.#handlerMs;
+    this.#handlerMs = Math.max(MIN_HANDLER_MS, earlierMs + SMOOTHING * (nowMs - startMs - earlierMs));
+    holding.state = 'ended';
+    if (choice !== undefined) {
+      if (!wasOverdue) {
+        this.#fail(holding, 'failed', choice.error, choice.next);
+      }
+      return nowMs;
+    }
+    if (outputs === undefined) {
+      this.#calls.done(holding);
+    } else {
+      this.#calls.owesTake = true;
+      this.#calls.finish(holding, (error) => this.#onRefused(holding, error));
+    }
+    if (follower !== undefined) {
+      holding.follower = undefined;
+      follower.followsPlainDone = outputs === undefined;
+      this.#queue.push(follower);
+    }
+    return nowMs;
+  }
+
+  #onRefused(holding: Holding, error: CallError): void {
+    if (hasCode(error, 'CLOSED') || hasCode(error, 'HISTORY_CHANGED')) {
+      throw error;
+    }
+    // These two would come at each attempt. All others end when somebody makes room, or mends the rights.
+    const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
+    this.#fail(holding, isOwn ? 'failed' : 'refused', error, null);
+  }
+
+  /** Runs a message that may have ended a process. The cluster learns of that first, so that it can charge it. */
+  async #try(holding: Holding): Promise<void> {
+    const { link } = this.#source;
+    const { concurrency, deadlineMs } = this.#plan;
+    const isQueued = (): boolean => this.#suspects.has(holding);
+    // Nothing else runs beside the last attempt, so no other message can make this one a dead letter.
+    this.#reservedCount = holding.isLast ? WITHOUT_END : 1;
+    await this.#until(() => !isQueued() || this.#running.size < (holding.isLast ? 1 : concurrency));
+    const sentMs = isQueued() ? await this.#extend(holding, deadlineMs, true) : undefined;
+    if (this.#suspects.delete(holding)) {
+      if (sentMs === undefined || this.#isStopping || holding.coveredMs - link.nowMs() < deadlineMs / 2) {
+        this.#calls.giveBack(holding);
+      } else {
+        this.#reservedCount = holding.isLast ? WITHOUT_END : 0;
+        this.#begin(holding, link.nowMs());
+        await this.#until(() => holding.state !== 'running');
+      }
+    }
+    // The next suspect may end the process, so this one is reported before.
+    this.#reservedCount = 0;
+    this.#report();
+    this.onProgress();
+  }
+
+  async #extend(holding: Holding, durationMs: number, isTrial: boolean): Promise<number | undefined> {
+    const answered = this.#calls.extend(holding, durationMs, isTrial);
+    this.onProgress();
+    const sentMs = await answered;
+    holding.coveredMs = Math.max(holding.coveredMs, sentMs === undefined ? 0 : sentMs + durationMs + LEASE_SLACK_MS);
+    return sentMs;
   }
 
   get #maxQueuedMs(): number {
     return Math.min(MAX_QUEUED_MS, this.#plan.deadlineMs / 4);
   }
 
-  #awaitWork(): void {
-    const { link, topic } = this.#source;
-    if (this.#awaiting !== undefined || this.#isStopping || this.#mayHaveWork || this.#wantedCount === 0) {
-      return;
-    }
-    this.#awaiting = link.nextReader();
-    const input = { topic, consumer: this.#plan.consumer, reader: this.#awaiting };
-    link.query('aeron.await', input, { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true }).then(
-      () => {
-        this.#awaiting = undefined;
-        this.#owesRequest = true;
-        this.#wake?.();
-      },
-      (error) => this.#isStopping || this.#fail(error),
-    );
-  }
-
-  #startMore(): void {
-    const { link } = this.#source;
-    while (this.#queued.length > 0 && (this.#isStopping || this.#running.size < this.#plan.concurrency)) {
-      const holding = this.#queued.shift() ?? fail('the queue of the worker is empty');
-      const nowMs = link.nowMs();
-      // After a failover or a pause of this process, most of the deadline can be over.
-      if (this.#isStopping || holding.deadlineMs - nowMs < this.#plan.deadlineMs / 2) {
-        this.#giveBack(holding);
-      } else {
-        this.#running.add(holding);
-        this.#handle(holding, nowMs).catch((error) => this.#fail(error));
-      }
-    }
-    if (this.#isStopping && this.#running.size === 0) {
-      this.#onHandled?.();
-    }
-  }
-
-  #giveBack({ taken }: Holding): void {
-    this.#returned.push(taken.lease);
-    this.#wake?.();
-  }
-
-  async #handle(holding: Holding, startMs: number): Promise<void> {
-    const { link, topic, decode } = this.#source;
-    const { consumer, handle } = this.#plan;
-    const { record } = holding;
-    const { lease, offset, timeMs } = holding.taken;
-    try {
-      const message = this.#delivered(decode(record, offset, timeMs, undefined), holding);
-      await inConsumerSpan({ topic, consumer, offset, traceparent: record.headers.traceparent }, () =>
-        handle(message as never),
-      );
-      this.#done.push(lease);
-    } catch (error) {
-      const text = messageOf(error)
-        .slice(0, MAX_ERROR_LENGTH)
-        .replace(/[\p{Cs}\ufeff]/gu, '?');
-      this.#failed.push({ lease, error: text });
-      if (!holding.isOverdue) {
-        this.#report(error, holding);
-      }
-    } finally {
-      const durationMs = link.nowMs() - startMs;
-      const earlierMs = this.#handlerMs === WITHOUT_END ? durationMs : this.#handlerMs;
-      this.#handlerMs = Math.max(MIN_HANDLER_MS, earlierMs + SMOOTHING * (durationMs - earlierMs));
-      await link.turn(); // a handler that fails at once must not start the next within this call
-      this.#running.delete(holding);
-      this.#startMore();
-      this.#wake?.();
-    }
-  }
-
-  #delivered(facts: MessageFacts, holding: Holding): MessageFacts & Delivered {
-    const extend = (duration: Duration = this.#plan.deadlineMs): Promise<void> =>
-      new Promise((resolve, reject) => {
-        const durationMs = boundedMs('duration', duration, 1);
-        if (holding.isOverdue || !this.#running.has(holding)) {
-          throw this.#lostError(holding, 'its deadline has passed, or its handler has ended');
-        }
-        this.#extensions.push({ holding, durationMs, resolve, reject });
-        this.#wake?.();
-      });
-    return Object.assign(new Delivery(holding, extend), facts);
-  }
-
-  #report(error: unknown, { taken, record }: Holding): void {
-    const { offset, deliveryCount } = taken;
-    const { consumer, maxDeliveries, onError } = this.#plan;
-    const { link, topic } = this.#source;
-    const isLast = deliveryCount >= maxDeliveries;
-    if (onError !== undefined) {
-      onError(error, { offset, key: record.key, deliveryCount, isLast });
-      return;
-    }
-    const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
-    const details = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}/${maxDeliveries}`;
-    const text = `a message has failed, so ${consequence}: ${details}: ${messageOf(error)}`;
-    link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
-  }
-
   #checkAt(dueMs: number): void {
     const { link } = this.#source;
-    if (this.#running.size + this.#queued.length > 0 && dueMs < (this.#timer?.dueMs ?? WITHOUT_END)) {
+    if (dueMs < (this.#timer?.dueMs ?? WITHOUT_END)) {
       this.#timer?.cancel();
       this.#timer = { dueMs, cancel: link.after(dueMs - link.nowMs(), () => this.#checkTimes()) };
     }
   }
 
   #checkTimes(): void {
+    const { deadlineMs } = this.#plan;
+    const calls = this.#calls;
     const nowMs = this.#source.link.nowMs();
+    this.#timer?.cancel();
     this.#timer = undefined;
-    while (nowMs >= (this.#queued[0]?.sentMs ?? WITHOUT_END) + this.#maxQueuedMs) {
-      this.#giveBack(this.#queued.shift() ?? fail('the queue of the worker is empty'));
-      this.#handlerMs = WITHOUT_END; // the handlers have become slow
-    }
-    let dueMs = (this.#queued[0]?.sentMs ?? WITHOUT_END) + this.#maxQueuedMs;
+    let dueMs = this.#giveBackOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
     for (const holding of this.#running) {
-      if (!holding.isOverdue && holding.deadlineMs <= nowMs) {
-        const error = this.#lose(holding, 'its deadline has passed. Raise deadline, or call extend() in the handler');
-        try {
-          this.#report(error, holding);
-        } catch (thrown) {
-          this.#fail(thrown);
-        }
+      const endMs = Math.max(holding.coveredMs, this.#leaseEndMs);
+      const wasBlocked = nowMs >= holding.deadlineMs + BLOCKED_MS && !holding.repeat?.isSuspect;
+      if (nowMs >= endMs || wasBlocked) {
+        this.#loseLease(holding);
+      } else if (nowMs >= holding.deadlineMs) {
+        const error = this.#giveUp(holding, 'its deadline has passed. Raise deadline, or call extend() in the handler');
+        this.#fail(holding, 'deadline', error, null);
+      } else {
+        dueMs = Math.min(dueMs, endMs, holding.deadlineMs);
       }
-      dueMs = holding.isOverdue ? dueMs : Math.min(dueMs, holding.deadlineMs);
+    }
+    if (this.#running.size + this.#suspects.size > 0) {
+      calls.owesTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
+      dueMs = Math.min(dueMs, (calls.owesTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
     }
     this.#checkAt(dueMs);
+    this.onProgress();
   }
 
-  #lose(holding: Holding, reason: string): CallError {
+  /** @returns when the oldest of the other messages that have not begun has arrived. */
+  #giveBackOlderThan(limitMs: number): number {
+    let oldestMs = WITHOUT_END;
+    const keeps = (holding: Holding): boolean => {
+      const { arrivedMs } = holding.batch;
+      if (arrivedMs <= limitMs) {
+        this.#giveBack(holding);
+        this.#handlerMs = WITHOUT_END; // the handlers have become slow
+        return false;
+      }
+      oldestMs = Math.min(oldestMs, arrivedMs);
+      return true;
+    };
+    this.#queue = this.#queue.slice(this.#next).filter(keeps);
+    this.#next = 0;
+    for (const holding of this.#running) {
+      holding.follower = holding.follower !== undefined && keeps(holding.follower) ? holding.follower : undefined;
+    }
+    return oldestMs;
+  }
+
+  /** Gives back a message that has not begun, with its followers. */
+  #giveBack(first: Holding | undefined): void {
+    for (let holding = first; holding !== undefined; holding = holding.follower) {
+      this.#queuedCount--;
+      this.#calls.giveBack(holding);
+    }
+  }
+
+  #fail(holding: Holding, reason: FailedMessage['reason'], error: unknown, next: FailedMessage['next']): void {
+    this.#giveBack(holding.follower);
+    holding.follower = undefined;
+    this.#calls.fail(holding, { reason, error: errorTextOf(error), next });
+    this.#tell(holding, error, reason, reason !== 'refused' && (next === 'never' || holding.isLast));
+  }
+
+  /** That is no failure of the message. The worker that gets it next reports the repeat. */
+  #loseLease(holding: Holding): void {
+    if (this.#running.has(holding)) {
+      this.#giveUp(holding, 'its worker was blocked or cut off');
+      this.#calls.fail(holding, { reason: 'lost', error: '', next: null });
+    }
+  }
+
+  /** Frees the place of a handler that still runs. */
+  #giveUp(holding: Holding, reason: string): CallError {
     const error = this.#lostError(holding, reason);
-    holding.isOverdue = true;
-    holding.abort ??= new AbortController();
+    this.#running.delete(holding);
+    this.#giveBack(holding.follower);
+    holding.follower = undefined;
+    holding.state = 'overdue';
     holding.abort.abort(error);
+    this.onProgress();
     return error;
   }
 
-  #lostError({ taken }: Holding, reason: string): CallError {
-    const facts = `topic=${this.#source.topic} consumer=${this.#plan.consumer} deliveryCount=${taken.deliveryCount}`;
+  #tell(holding: Holding, error: unknown, reason: RepeatReason, isLast: boolean): void {
+    const { offset, deliveryCount, batch, start } = holding;
+    const { consumer, onError } = this.#plan;
+    const { link, topic } = this.#source;
+    try {
+      if (onError !== undefined) {
+        onError(error, { offset, key: decodeRecord(batch.records, start).key, deliveryCount, reason, isLast });
+        return;
+      }
+      const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
+      const facts = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
+      const text =
+        reason in UNREPORTED
+          ? `a message comes again: ${facts} reason=${reason}: ${UNREPORTED[reason]}`
+          : `a message has failed, so ${consequence}: ${facts}/${batch.maxDeliveries} reason=${reason}: ${errorTextOf(error)}`;
+      link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
+    } catch (thrown) {
+      this.onFailure(thrown);
+    }
+  }
+
+  #lostError({ offset }: Holding, reason: string): CallError {
+    const facts = `topic=${this.#source.topic} consumer=${this.#plan.consumer} offset=${offset}`;
     return new CallError('FENCED', `the worker no longer holds the message: ${reason}: ${facts}`, {
       outcome: 'not-applied',
     });
   }
 
-  #fail(error: unknown): void {
-    this.#failure ??= { error };
-    this.#stop();
+  /** The condition is checked after each step. */
+  #until(holds: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      this.#waits.set(holds, resolve);
+      this.onProgress();
+    });
   }
 
+  /** A handler may call this, so the next step gives the messages back. */
   #stop(): void {
-    if (this.#awaiting !== undefined && !this.#isStopping) {
-      this.#source.link.stop(this.#awaiting);
-      this.#owesRequest = true; // the answer may be on its way
-    }
     this.#isStopping = true;
-    this.#abort.abort();
-    this.#startMore();
-    this.#wake?.();
+    this.#calls.stop();
+    this.onProgress();
   }
 }

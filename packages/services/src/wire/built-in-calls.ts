@@ -23,7 +23,7 @@ import {
   type ValuesOf,
 } from './fields.ts';
 import { POOLS, type Pool } from './pools.ts';
-import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec, TAKE_RESULT } from './results.ts';
+import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
   type Acquired,
   type CallerInfo,
@@ -32,10 +32,7 @@ import {
   type KnownStart,
   MAX_ACCESS_COUNT,
   MAX_DURATION_MS,
-  MAX_ERROR_LENGTH,
-  MAX_FAILED_COUNT,
   MAX_FILTER_COUNT,
-  MAX_TAKE_COUNT,
   MIN_AGE_MS,
   MIN_TOPIC_LENGTH,
   type OpenedTopic,
@@ -51,6 +48,16 @@ import {
   type TopicInfo,
   type TopicSettings,
 } from './topic-values.ts';
+import {
+  FAILURE_REASONS,
+  MAX_CONCURRENCY,
+  MAX_ERROR_LENGTH,
+  MAX_HOST_LENGTH,
+  MAX_OUTPUT_COUNT,
+  MAX_TAKE_COUNT,
+  type Received,
+  type TakeResult,
+} from './work-values.ts';
 
 /** What a row can demand of its caller, and who fulfils that. The `Guard` of the cluster has a rule for each. */
 export const NEEDED_RIGHTS = {
@@ -120,6 +127,14 @@ const SETTINGS: Field<Partial<TopicSettings>> = someOf({
 
 const OF_TOPIC = { topic: TOPIC_NAME };
 const OF_CONSUMER = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
+const ORIGIN = { host: textUpTo(MAX_HOST_LENGTH), pid: COUNT };
+const LEASED = { lease: COUNT, id: COUNT };
+const BY_LEASE = listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, ids: listOf(MAX_TAKE_COUNT, COUNT) }));
+const FAILURE = {
+  reason: oneOf(...FAILURE_REASONS),
+  error: textUpTo(MAX_ERROR_LENGTH),
+  next: orNull(either(WAIT, oneOf('never'))),
+};
 /** A list may be too long for one answer. It goes on behind the name in `after`, and ends with an empty answer. */
 const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxLength: COUNT };
 const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
@@ -229,8 +244,10 @@ export const BUILT_IN_CALLS = {
   'aeron.acquire': {
     kind: 'command',
     doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new and `from` is not nil.',
-    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT },
-    result: plain<Acquired | null>('`{ epoch, offset, initialOffset, isNew }`, or nil while another has the name'),
+    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT, ...ORIGIN },
+    result: plain<Acquired | null>(
+      '`{ epoch, offset, initialOffset, isNew, lost }`, or nil while another has the name',
+    ),
     right: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
     work: RARE_WORK,
@@ -239,6 +256,15 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name.',
     fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT, isLast: FLAG },
+    result: plain<number>('the offset up to which an earlier instance has done the messages; 0 if none has come late'),
+    right: 'consume',
+    grows: [],
+    work: 2000,
+  },
+  'aeron.commitLate': {
+    kind: 'command',
+    doc: 'Says how far an instance has come that has lost the name of its single consumer. Later instances pass over those messages.',
+    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT },
     result: NOTHING,
     right: 'consume',
     grows: [],
@@ -246,36 +272,57 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.join': {
     kind: 'command',
-    doc: 'Creates a shared consumer if `from` is not nil, or changes how one retries.',
+    doc: 'Adds a worker to a shared consumer, and creates that consumer if it is new and `from` is not nil. An option that is nil keeps the value of the other workers.',
     fields: {
       ...OF_CONSUMER,
       from: orNull(KNOWN_START),
-      maxDeliveries: between(1),
-      backoffMs: WAIT,
-      maxBackoffMs: WAIT,
+      instance: COUNT,
+      ...ORIGIN,
+      maxDeliveries: orNull(between(1)),
+      backoffMs: orNull(WAIT),
+      maxBackoffMs: orNull(WAIT),
     },
     result: NOTHING,
     right: 'consume',
-    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'heldMemoryLength'],
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'heldMemoryLength'],
     work: RARE_WORK,
   },
   'aeron.take': {
     kind: 'command',
-    doc: 'Reports what has become of the messages of a worker, and takes further ones.',
+    doc: 'Reports what has become of the messages of a worker, renews its leases, and leaves a credit for the lease after `received`. With `isStopping`, the worker is forgotten once it holds nothing.',
     fields: {
       ...OF_CONSUMER,
-      count: between(0, MAX_TAKE_COUNT),
+      instance: COUNT,
+      received: COUNT,
+      isStopping: FLAG,
+      concurrency: between(0, MAX_CONCURRENCY),
+      aheadCount: between(0, MAX_TAKE_COUNT),
+      runLength: between(1, MAX_TAKE_COUNT),
       maxLength: COUNT,
-      deadlineMs: DURATION,
-      done: listOf(MAX_TAKE_COUNT, COUNT),
-      failed: listOf(MAX_FAILED_COUNT, mapOf({ lease: COUNT, error: textUpTo(MAX_ERROR_LENGTH) })),
-      returned: listOf(MAX_TAKE_COUNT, COUNT),
-      extended: listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, durationMs: DURATION })),
+      leaseMs: DURATION,
+      clockMs: COUNT,
+      done: BY_LEASE,
+      failed: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, ...FAILURE })),
+      returned: BY_LEASE,
+      extended: listOf(MAX_TAKE_COUNT, mapOf({ ...LEASED, durationMs: DURATION, isTrial: FLAG })),
     },
-    result: TAKE_RESULT,
+    result: plain<TakeResult>('`{ lost, expired }`'),
     right: 'consume',
     grows: ['heldMemoryLength', 'deadLetterDiskLength'],
     work: 30_000,
+  },
+  'aeron.finish': {
+    kind: 'command',
+    doc: 'Ends one message of a worker, and appends what its handler has published, unless the message is done already. Each output also needs the right `publish`. Its records have no ids.',
+    fields: {
+      ...OF_CONSUMER,
+      ...LEASED,
+      outputs: listOf(MAX_OUTPUT_COUNT, mapOf({ ...OF_TOPIC, records: BYTES })),
+    },
+    result: NOTHING,
+    right: 'consume',
+    grows: ['topicDiskLength', 'heldMemoryLength'],
+    work: 2000,
   },
   'aeron.reset': {
     kind: 'command',
@@ -395,9 +442,20 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.await': {
     kind: 'query',
-    doc: 'Waits until the name of a single consumer is free, or a shared consumer has work.',
+    doc: 'Waits until the name of a single consumer is free.',
     fields: { ...OF_CONSUMER, reader: COUNT },
     result: NOTHING,
+    right: 'consume',
+    grows: ['readers'],
+    work: 0,
+  },
+  'aeron.receive': {
+    kind: 'query',
+    doc: 'Waits until a worker has a lease other than `received`, or has to send a take. Unless `knowsLimit` is true, it also ends when the consumer is at its limit.',
+    fields: { ...OF_CONSUMER, instance: COUNT, received: COUNT, knowsLimit: FLAG, reader: COUNT },
+    result: plain<Received>(
+      '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, repeats, hidden, unread }`',
+    ),
     right: 'consume',
     grows: ['readers'],
     work: 0,

@@ -64,10 +64,11 @@ export const POOLS = {
     needsFreeDisk: false,
   },
   heldMemoryLength: {
-    what: 'bytes of memory for messages that are with a worker, or wait for a retry or for their key',
+    what: 'bytes of memory for messages that are with a worker, or wait for a retry, for their time or for their key',
     owner: 'the owner of the consumer',
-    limit: '64 MiB, and at most 1/32 of the disk; less with a storage reserve below 512 MiB',
-    atLimit: 'each shared consumer of this caller gets new messages only while fewer than 22 of its own are not done',
+    limit: '80 MiB, which is 1.1 million messages, and at most 1/32 of the disk and an eighth of the storage reserve',
+    atLimit:
+      'a shared consumer with many such messages looks at no newer ones. Remove the cause of their failures, or reset the consumer',
     needsFreeDisk: false,
   },
   topicNames: {
@@ -89,6 +90,13 @@ export const POOLS = {
     owner: 'the owner of the consumer',
     limit: 1000,
     atLimit: 'new consumers of the topic are refused. Remove those that are no longer used with dropConsumer',
+    needsFreeDisk: false,
+  },
+  workers: {
+    what: 'workers of all shared consumers',
+    owner: 'the owner of the consumer',
+    limit: 10_000,
+    atLimit: 'a further worker fails. Run fewer workers with a higher concurrency',
     needsFreeDisk: false,
   },
   readers: {

@@ -4,8 +4,9 @@
  * reads them. All numbers are little-endian.
  *
  * ```text
- * record:  u32 length of the value, + 2^31 for MessagePack | u16 length of the headers | u8 length of the key |
- *          u8 length of the id | key | id | headers | value
+ * record:  u32 length of wait and value, + 2^31 for MessagePack, + 2^30 for a delay, + 2^29 for a time |
+ *          u16 length of the headers | u8 length of the key | u8 length of the id | key | id | headers | wait | value
+ * wait:    u48 delay in ms, or u48 time in ms since 1970, or nothing
  * header:  u8 length of the name | u16 length of the text | name | text
  * ```
  */
@@ -22,6 +23,11 @@ export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
 const PACKED = 2 ** 31;
+/** These are in the highest byte of the first field. */
+const HAS_DELAY = 0x40;
+const HAS_TIME = 0x20;
+const HAS_WAIT = HAS_DELAY | HAS_TIME;
+const WAIT_LENGTH = 6;
 const FIELD_HEADER_LENGTH = 3;
 
 /** The headers of a message: texts by name. */
@@ -34,6 +40,9 @@ export interface RecordFields {
   readonly value: Uint8Array;
   /** Whether the value is MessagePack. */
   readonly isPacked: boolean;
+  /** Workers get the message this long after it was stored, or at that time. A record has at most one of the two. */
+  readonly delayMs?: number | undefined;
+  readonly atMs?: number | undefined;
 }
 
 export interface DecodedRecord extends RecordFields {
@@ -52,14 +61,16 @@ export function headersLengthOf(headers: MessageHeaders): number {
   return length;
 }
 
-function recordLengthOf({ key, id, headers, value }: RecordFields): number {
+function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields): number {
+  const waitLength = (delayMs ?? atMs) === undefined ? 0 : WAIT_LENGTH;
   const textLength = (key === undefined ? 0 : Buffer.byteLength(key)) + (id === undefined ? 0 : Buffer.byteLength(id));
-  return PREFIX_LENGTH + textLength + headersLengthOf(headers) + value.length;
+  return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;
 }
 
 /** The parts must be within their limits, and the target must have room. @returns the position behind the record. */
 function writeRecord(target: Buffer, start: number, parts: RecordFields): number {
-  const { key, id, headers, value, isPacked } = parts;
+  const { key, id, headers, value, isPacked, delayMs, atMs } = parts;
+  const wait = delayMs ?? atMs;
   const keyLength = key === undefined ? 0 : target.write(key, start + PREFIX_LENGTH);
   const idLength = id === undefined ? 0 : target.write(id, start + PREFIX_LENGTH + keyLength);
   const headersStart = start + PREFIX_LENGTH + keyLength + idLength;
@@ -71,10 +82,12 @@ function writeRecord(target: Buffer, start: number, parts: RecordFields): number
     target.writeUInt16LE(textLength, position + 1);
     position += FIELD_HEADER_LENGTH + nameLength + textLength;
   }
-  target.writeUInt32LE(value.length + (isPacked ? PACKED : 0), start);
+  const waitField = wait === undefined ? 0 : WAIT_LENGTH + (delayMs === undefined ? HAS_TIME : HAS_DELAY) * 2 ** 24;
+  target.writeUInt32LE(value.length + waitField + (isPacked ? PACKED : 0), start);
   target.writeUInt16LE(position - headersStart, start + 4);
   target[start + 6] = keyLength;
   target[start + 7] = idLength;
+  position = wait === undefined ? position : target.writeUIntLE(wait, position, WAIT_LENGTH);
   target.set(value, position);
   return position + value.length;
 }
@@ -100,7 +113,7 @@ export function recordEndOf(records: Uint8Array, start: number): number {
     (records[start] as number) |
     ((records[start + 1] as number) << 8) |
     ((records[start + 2] as number) << 16) |
-    (((records[start + 3] as number) & 0x7f) << 24);
+    (((records[start + 3] as number) & 0x1f) << 24);
   const headersLength = (records[start + 4] as number) | ((records[start + 5] as number) << 8);
   const textLength = (records[start + 6] as number) + (records[start + 7] as number);
   return start + PREFIX_LENGTH + textLength + headersLength + valueLength;
@@ -130,6 +143,10 @@ export function countRecords(records: Buffer): number | undefined {
     if (end > records.length || end - start > MAX_RECORD_LENGTH || (hasHeaders && !areHeadersValid(records, start))) {
       return undefined;
     }
+    const wait = (records[start + 3] as number) & HAS_WAIT;
+    if (wait !== 0 && (wait === HAS_WAIT || valueStartOf(records, start) + WAIT_LENGTH > end)) {
+      return undefined;
+    }
     start = end;
   }
   return count;
@@ -153,13 +170,25 @@ export function decodeRecord(records: Buffer, start: number): DecodedRecord {
   const idStart = keyStart + (records[start + 6] as number);
   const headersStart = idStart + (records[start + 7] as number);
   const valueStart = headersStart + uint16At(records, start + 4);
+  const wait = (records[start + 3] as number) & HAS_WAIT;
   return {
     key: keyStart === idStart ? undefined : records.toString('utf8', keyStart, idStart),
     id: idStart === headersStart ? undefined : records.toString('utf8', idStart, headersStart),
     headers: headersStart === valueStart ? NO_HEADERS : decodeHeaders(records, headersStart, valueStart),
-    value: records.subarray(valueStart, recordEndOf(records, start)),
+    value: records.subarray(valueStart + (wait === 0 ? 0 : WAIT_LENGTH), recordEndOf(records, start)),
+    delayMs: wait === HAS_DELAY ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
+    atMs: wait === HAS_TIME ? records.readUIntLE(valueStart, WAIT_LENGTH) : undefined,
     isPacked: (records[start + 3] as number) >= 0x80,
   };
+}
+
+/** When workers get the message, which was stored at `timeMs`. Undefined if it has no wait. */
+export function dueMsOf({ delayMs, atMs }: RecordFields, timeMs: number): number | undefined {
+  return delayMs === undefined ? atMs : timeMs + delayMs;
+}
+
+export function hasWaitAt(records: Uint8Array, start: number): boolean {
+  return ((records[start + 3] as number) & HAS_WAIT) !== 0;
 }
 
 function decodeHeaders(records: Buffer, start: number, end: number): MessageHeaders {
@@ -173,7 +202,7 @@ function decodeHeaders(records: Buffer, start: number, end: number): MessageHead
   return Object.fromEntries(entries);
 }
 
-/** A copy of a record with other headers of the cluster. All that the producer has sent stays byte for byte. */
+/** A copy of a record with other headers of the cluster, and without its wait. The rest stays byte for byte. */
 export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer {
   const valueStart = valueStartOf(record, 0);
   let position = headersStartOf(record, 0);
@@ -186,8 +215,10 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
     position = end;
   }
   const own = encodeRecord({ key: undefined, id: undefined, headers, value: new Uint8Array(0), isPacked: false });
-  const copy = Buffer.concat([...parts, own.subarray(PREFIX_LENGTH), record.subarray(valueStart)]);
-  copy.writeUInt16LE(copy.length - (record.length - valueStart) - headersStartOf(record, 0), 4);
+  const { value, isPacked } = decodeRecord(record, 0);
+  const copy = Buffer.concat([...parts, own.subarray(PREFIX_LENGTH), value]);
+  copy.writeUInt32LE(value.length + (isPacked ? PACKED : 0), 0);
+  copy.writeUInt16LE(copy.length - value.length - headersStartOf(record, 0), 4);
   return copy;
 }
 

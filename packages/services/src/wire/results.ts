@@ -3,7 +3,7 @@
  * How the results of built-in calls travel. Those that have an entry for each message are arrays on the wire, because
  * names would double their length. Only this file knows the positions in those arrays.
  */
-import type { PublishResult, ReadResult, TakeResult } from './topic-values.ts';
+import type { PublishResult, ReadResult } from './topic-values.ts';
 
 export interface ResultCodec<Value> {
   /** Describes the form on the wire, for the reference page. */
@@ -15,16 +15,9 @@ export interface ResultCodec<Value> {
 type PublishFields = readonly [offset: number, ...duplicates: (readonly [index: number, offset: number])[]];
 type RunFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
 type ReadFields = Omit<ReadResult, 'runs'> & { readonly runs: readonly RunFields[] };
-type TakenFields = readonly [lease: number, offset: number, timeMs: number, deliveryCount: number, record: Uint8Array];
-type LeaseFields = readonly [lease: number, offset: number, isSentBack: boolean, deliveryCount: number];
-type TakeFields = Omit<TakeResult, 'messages' | 'unread'> & {
-  readonly messages: readonly TakenFields[];
-  readonly unread: readonly LeaseFields[];
-};
 
-/** Upper bounds for the fields of a run and of a taken message, besides their records. */
+/** An upper bound for the fields of a run, besides its records. */
 export const RUN_LENGTH = 32;
-export const TAKEN_LENGTH = 42;
 
 /** A result that travels as it is. */
 export function plain<Value>(doc: string): ResultCodec<Value> {
@@ -56,25 +49,5 @@ export const READ_RESULT: ResultCodec<ReadResult> = {
     runs: runs.map(([offset, timeMs, fingerprint, records]) => ({ offset, timeMs, fingerprint, records })),
     start,
     next,
-  }),
-};
-
-export const TAKE_RESULT: ResultCodec<TakeResult> = {
-  doc: '`{ messages, unread, hidden, refusal, hasMore, lost }`. Each message is `[lease, offset, timeMs, deliveryCount, record]`. The worker returns each `[lease, offset, isSentBack, deliveryCount]` of `unread`, and reports the leases in `hidden` as done',
-  pack: ({ messages, unread, ...rest }): TakeFields => ({
-    messages: messages.map((each) => [each.lease, each.offset, each.timeMs, each.deliveryCount, each.record]),
-    unread: unread.map((each) => [each.lease, each.offset, each.isSentBack, each.deliveryCount]),
-    ...rest,
-  }),
-  unpack: ({ messages, unread, ...rest }: TakeFields) => ({
-    messages: messages.map(([lease, offset, timeMs, deliveryCount, record]) => ({
-      lease,
-      offset,
-      timeMs,
-      deliveryCount,
-      record,
-    })),
-    unread: unread.map(([lease, offset, isSentBack, deliveryCount]) => ({ lease, offset, isSentBack, deliveryCount })),
-    ...rest,
   }),
 };

@@ -3,17 +3,13 @@
 
 import { fail } from '@aeron/core/portable';
 import { matching } from './fields.ts';
+import type { InstanceOrigin } from './work-values.ts';
 
 export const RESERVED_PREFIX = 'aeron.';
 /** The topic with the events of a typed service. No client can create a topic with this name. */
 export const EVENTS_TOPIC = '$events';
 export const TOPIC_NAME_RULE =
   '1 to 100 letters, digits, dots, hyphens and underscores, beginning with a letter or digit';
-/** The most messages that one `aeron.take` hands out, or settles in each way. */
-export const MAX_TAKE_COUNT = 1000;
-/** Each can make the members write a dead letter. */
-export const MAX_FAILED_COUNT = 32;
-export const MAX_ERROR_LENGTH = 200;
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
 /** 100 years. A deadline must fit 64 bits of nanoseconds. */
@@ -156,6 +152,10 @@ export interface ConsumerInfo {
   readonly hasLostMessages: boolean;
   /** Its dead letters that have not been sent back. */
   readonly deadLetterCount: number;
+  /** The messages that retention has deleted while they waited for a retry, for their time or for their key. */
+  readonly expiredCount: number;
+  /** Whether it looks at no newer messages, because its waiting messages use up `heldMemoryLength`. */
+  readonly isAtLimit: boolean;
 }
 
 /**
@@ -195,6 +195,8 @@ export interface Acquired {
   readonly offset: number;
   readonly initialOffset: number;
   readonly isNew: boolean;
+  /** The instance before it, if that has not given the name back, and has left messages that it may have handled. */
+  readonly lost: InstanceOrigin | null;
 }
 
 /** The wanted messages between two places. */
@@ -202,52 +204,6 @@ export interface ReadResult {
   readonly runs: readonly Run[];
   readonly start: Place;
   readonly next: Place;
-}
-
-/** A message for a worker. A dead letter that was sent back has the offset and the time of its first copy. */
-export interface Taken {
-  /** Names this delivery. The worker reports by it. */
-  readonly lease: number;
-  readonly offset: number;
-  readonly timeMs: number;
-  readonly deliveryCount: number;
-  readonly record: Uint8Array;
-}
-
-/** A message that a worker holds, by the place where it is stored. */
-export interface Lease extends Pick<Taken, 'lease' | 'offset' | 'deliveryCount'> {
-  /** Whether the offset is one of the consumer's dead letters. */
-  readonly isSentBack: boolean;
-}
-
-export interface TakeResult {
-  readonly messages: readonly Taken[];
-  /** The worker holds these too, but must give them back. The answer to a repeated take has only these. */
-  readonly unread: readonly Lease[];
-  /** The leases of events that the caller may not see. The worker reports them as done. */
-  readonly hidden: readonly number[];
-  /** Set if an error has kept the leader from reading a message. */
-  readonly refusal: { readonly code: string; readonly message: string; readonly data?: unknown } | null;
-  readonly hasMore: boolean;
-  /** The leases of `extended` that the worker no longer holds. */
-  readonly lost: readonly number[];
-}
-
-/** When a message of a shared consumer comes again, and how often. */
-export interface RetryPolicy {
-  readonly maxDeliveries: number;
-  /** The wait before the second delivery. It doubles for each further one. */
-  readonly backoffMs: number;
-  readonly maxBackoffMs: number;
-}
-
-/** What a worker reports about the messages that it holds, by their leases. */
-export interface Settlement {
-  readonly done: readonly number[];
-  readonly failed: readonly { readonly lease: number; readonly error: string }[];
-  /** No handler has seen these, so they do not count as deliveries. */
-  readonly returned: readonly number[];
-  readonly extended: readonly { readonly lease: number; readonly durationMs: number }[];
 }
 
 /** What the name of a topic says. */

@@ -40,7 +40,8 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
   let count = 0;
   for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
     // The ids of the source stay behind. One that it has twice, days apart, would count as a duplicate here.
-    const recordOf = (index: number, id?: string) => encodeRecord({ ...(messages[index]?.value as DecodedRecord), id });
+    const recordOf = (index: number, id?: string) =>
+      encodeRecord({ ...(messages[index]?.value as DecodedRecord), id, atMs: messages[index]?.dueMs });
     const records = messages.map((_, index) => recordOf(index));
     for (let start = 0, end = 0; start < records.length; start = end) {
       end = batchEnd(records, start);

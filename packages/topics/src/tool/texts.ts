@@ -133,10 +133,17 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
     each.lagMessages,
     durationText(each.lagMs),
     each.kind === 'shared' ? each.deadLetterCount : '-',
-    each.hasLostMessages ? 'retention has passed it; reset it' : each.isActive ? 'active' : 'idle',
+    stateOf(each),
     each.owner || '-',
   ]);
   return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE', 'OWNER'], ...rows]);
+}
+
+function stateOf({ hasLostMessages, isAtLimit, isActive }: ConsumerInfo): string {
+  if (hasLostMessages) {
+    return 'retention has passed it; reset it';
+  }
+  return isAtLimit ? 'at the limit heldMemoryLength; newer messages wait' : isActive ? 'active' : 'idle';
 }
 
 export function partText(part: DamagedPart): string {

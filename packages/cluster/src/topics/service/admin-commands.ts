@@ -170,8 +170,8 @@ function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: s
       topics.holdings.passOnPublished(topic, caller, heir);
     }
     for (const consumer of topic.consumers.values()) {
-      if (consumer.kind === 'shared' && consumer.deliveries.isHeld) {
-        new SharedWork(call, consumer).takeBackFrom(caller);
+      if (consumer.kind === 'shared') {
+        new SharedWork(call, consumer).evictWorkersOf(caller);
       }
     }
   }

@@ -14,12 +14,11 @@ import { type Execution, reject } from '../../machine/budgets.ts';
 import { requireRoom } from '../../machine/shares.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import { ADMIN_COMMANDS } from './admin-commands.ts';
-import type { CommandCall, CommandHandlers } from './command-handler.ts';
+import type { CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { Guard } from './guard.ts';
 import { TOPIC_COMMANDS } from './topic-commands.ts';
 import type { TopicDependencies } from './topic-host.ts';
-import { attemptQuery } from './waiting-readers.ts';
 
 const HANDLERS: CommandHandlers<BuiltInCommand> = { ...TOPIC_COMMANDS, ...CONSUMER_COMMANDS, ...ADMIN_COMMANDS };
 export const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
@@ -32,20 +31,13 @@ export function applyBuiltIn(
   name: BuiltInCommand,
   command: Command,
 ): Execution {
-  const { replies } = dependencies;
   let hasRun = false;
-  let isAnswered = false;
-  const answerWith: CommandCall<BuiltInCommand>['answerWith'] = (complete) => {
-    const run = (guard: Guard): Outcome => ({ code: null, result: resultCodecOf(name).pack(complete(guard)) });
-    replies.onLeader(() => replies.answer(session, command.id, attemptQuery(dependencies, session, run)));
-    isAnswered = true;
-  };
   const execution = dependencies.executor.runBuiltIn(true, () => {
-    const change = prepare(dependencies, session, name, command, answerWith);
+    const change = prepare(dependencies, session, name, command, true);
     hasRun = true;
     return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
   });
-  return { ...execution, hasRun, isAnswered };
+  return { ...execution, hasRun };
 }
 
 /** Runs only the checks of a command, on the leader alone. */
@@ -56,7 +48,7 @@ export function checkBuiltIn(
   command: Sent,
 ): Outcome {
   return dependencies.executor.runBuiltIn(false, () => {
-    prepare(dependencies, session, name, command, undefined);
+    prepare(dependencies, session, name, command, false);
     return PASSED;
   }).outcome;
 }
@@ -74,20 +66,20 @@ export function checkRequest(
   });
 }
 
-/** @param answerWith undefined before the log, where only the checks run. */
+/** @param isInLog false before the log, where only the checks run. */
 export function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: Name,
   { input, idempotencyKey, step }: Sent,
-  answerWith: CommandCall<Name>['answerWith'] | undefined,
+  isInLog: boolean,
 ): () => CallResult<Name> {
   const { executor, state } = dependencies;
   const { rules, moment } = executor;
   if (idempotencyKey !== null || step !== undefined) {
     reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no topic feeds it: name=${name}`);
   }
-  const guard = new Guard(dependencies, session, answerWith !== undefined);
+  const guard = new Guard(dependencies, session, isInLog);
   const valid = guard.admit(name, input);
   state.work.total += BUILT_IN_CALLS[name].work;
   return HANDLERS[name](
@@ -99,7 +91,6 @@ export function prepare<Name extends BuiltInCommand>(
       rules,
       moment,
       requireRoom,
-      answerWith: answerWith ?? (() => undefined),
     },
     valid,
   );

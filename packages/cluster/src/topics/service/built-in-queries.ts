@@ -111,6 +111,15 @@ const HANDLERS: QueryHandlers = {
     return WAITS;
   },
 
+  'aeron.receive'({ topics, guard: { caller }, origin }, { topic, consumer, reader, instance, received, knowsLimit }) {
+    if (origin.at === 'standby') {
+      return rejectConsumer();
+    }
+    const wait = { call: 'aeron.receive', consumer, caller, instance, received, knowsLimit } as const;
+    origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => wait);
+    return WAITS;
+  },
+
   'aeron.stop'({ origin }, { reader }) {
     if (origin.at === 'leader') {
       origin.readers.stop(origin.session, reader);

@@ -17,8 +17,6 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly moment: Moment;
   /** It takes only the pools that the row of the command names. @throws Rejection LIMIT_REACHED. */
   readonly requireRoom: (pool: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
-  /** The leader answers with this when the entry has ended. A repeated command gets the result that all have stored. */
-  readonly answerWith: (complete: (guard: Guard) => CallResult<Name>) => void;
 }
 
 /**

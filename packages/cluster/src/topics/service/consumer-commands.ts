@@ -1,9 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands about named consumers. See ADR 239 and ADR 240. */
+/** The commands about named consumers. See ADR 239 and ADR 268. */
 
-import { type KnownStart, POOLS } from '@aeron/services/internal';
+import {
+  type CallInput,
+  type InstanceOrigin,
+  type KnownStart,
+  MAX_TAKE_COUNT,
+  POOLS,
+  type RetryPolicy,
+  rawIdOf,
+  recordEndOf,
+} from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import { Deliveries } from '../store/deliveries.ts';
+import { requireRoom as requireAnyRoom } from '../../machine/shares.ts';
+import { Deliveries, wellFormed } from '../store/deliveries.ts';
 import { Outline } from '../store/outline.ts';
 import {
   activeConsumerOf,
@@ -14,25 +24,32 @@ import {
   deadLetterCountOf,
   deadLettersOf,
   offsetOf,
+  type RootTopic,
+  rejectKind,
   type SharedConsumer,
   type SingleConsumer,
+  sharedConsumerOf,
   type Topic,
 } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
-import { withRecords } from './read-messages.ts';
 import { SharedWork } from './shared-work.ts';
+import { TOPIC_COMMANDS } from './topic-commands.ts';
 
-type ConsumerCommand = `aeron.${'acquire' | 'commit' | 'join' | 'take' | 'reset' | 'dropConsumer' | 'redeliver'}`;
+type ConsumerCommand =
+  `aeron.${'acquire' | 'commit' | 'commitLate' | 'join' | 'take' | 'finish' | 'reset' | 'dropConsumer' | 'redeliver'}`;
+
+const NO_POLICY: RetryPolicy = { maxDeliveries: null, backoffMs: null, maxBackoffMs: null };
 
 export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
-  'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance }) {
+  'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, host, pid }) {
     const { topics, sessionId, moment } = call;
     const topic = topics.get(topicName);
     const existing = topic.consumers.get(name);
     if (existing?.kind === 'shared') {
       return rejectKind(topic, existing);
     }
-    const consumer = existing ?? newSingleConsumer(checkNewConsumer(call, topic, name, from));
+    const consumer =
+      existing ?? newSingleConsumer(checkNewConsumer(call, topic, name, from), topics.scalars.lastToken + 1);
     return () => {
       consumer.hasOtherUsers ||= call.guard.caller !== consumer.owner;
       if (consumer.sessionId !== null && consumer.instance !== instance) {
@@ -41,10 +58,13 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       if (existing === undefined) {
         topics.addConsumer(topic, consumer);
       }
-      Object.assign(consumer, { epoch: topics.nextToken(moment.nowMs), instance, sessionId, isReset: false });
-      topics.changed.add(topic);
-      const { epoch, offset, initialOffset } = consumer;
-      return { epoch, offset, initialOffset, isNew: existing === undefined };
+      const offset = Math.max(consumer.offset, consumer.lateOffset);
+      const lost = offset < topic.log.nextOffset && !consumer.isReset ? consumer.origin : null;
+      const epoch = topics.nextToken(moment.nowMs);
+      Object.assign(consumer, { offset, lateOffset: 0, epoch, instance, sessionId, isReset: false });
+      consumer.origin = originOf(host, pid);
+      topics.onProgress(topic, moment.nowMs);
+      return { epoch, offset, initialOffset: consumer.initialOffset, isNew: existing === undefined, lost };
     };
   },
 
@@ -55,71 +75,101 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       return () => {
         fenced.sessionId = null;
         topics.changed.add(topic);
+        return 0;
       };
     }
     const consumer = activeConsumerOf(topic, name, epoch);
-    if (offset > topic.log.nextOffset) {
-      reject('INVALID_INPUT', `the offset is beyond the end: offset=${offset} nextOffset=${topic.log.nextOffset}`);
-    }
+    requireWithin(topic, offset);
     return () => {
       consumer.offset = offset;
       // An instance that has a new session keeps the name, if no other has taken it meanwhile.
       consumer.sessionId = isLast ? null : sessionId;
+      consumer.origin = isLast ? null : consumer.origin;
       topics.onProgress(topic, moment.nowMs);
+      return consumer.lateOffset;
     };
   },
 
-  'aeron.join'(call, { topic: topicName, consumer: name, from, maxDeliveries, backoffMs, maxBackoffMs }) {
-    const { topics, moment } = call;
+  'aeron.commitLate'({ topics }, { topic: topicName, consumer: name, epoch, offset }) {
     const topic = topics.get(topicName);
-    const policy = { maxDeliveries, backoffMs, maxBackoffMs };
+    const consumer = consumerOf(topic, name);
+    if (consumer.kind === 'shared') {
+      return rejectKind(topic, consumer);
+    }
+    requireWithin(topic, offset);
+    return () => {
+      // The active instance may still need those messages, so retention must not learn of this yet.
+      if (epoch >= consumer.firstEpoch && epoch <= consumer.epoch) {
+        consumer.lateOffset = Math.max(consumer.lateOffset, offset);
+      }
+    };
+  },
+
+  'aeron.join'(call, { topic: topicName, consumer: name, from, instance: id, host, pid, ...given }) {
+    const { topics, guard, sessionId } = call;
+    const { holdings } = topics;
+    const topic = topics.get(topicName);
     if (topic.kind === 'deadLetters') {
       reject('INVALID_INPUT', `dead letters can be read, consumed or sent back, but not shared: topic=${topicName}`);
     }
-    if (topic.consumers.has(name)) {
-      const existing = sharedConsumerOf(topic, name);
-      return () => {
-        existing.policy = policy;
-      };
+    const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
+    const facts = existing ?? checkNewConsumer(call, topic, name, from);
+    const known = existing?.deliveries.workers.instances.get(id);
+    if (!topic.deadLetters.has(name)) {
+      call.requireRoom('topicNames', holdings.topicNames.usageOf(facts.owner, POOLS.topicNames.limit));
     }
-    const facts = checkNewConsumer(call, topic, name, from);
-    const earlier = topic.deadLetters.get(name);
-    if (earlier === undefined) {
-      call.requireRoom('topicNames', topics.holdings.topicNames.usageOf(facts.owner, POOLS.topicNames.limit));
+    if (known === undefined) {
+      call.requireRoom('workers', holdings.workers.usageOf(facts.owner, POOLS.workers.limit));
+    } else if (known.caller !== guard.caller) {
+      reject('INVALID_INPUT', `the worker of another caller has this number: consumer=${name} instance=${id}`);
     }
     return () => {
-      const dead = earlier ?? topics.createDeadLetters(topic, name, facts.owner, moment);
-      const deliveries = new Deliveries();
-      const consumer = topics.addConsumer(topic, {
-        kind: 'shared',
-        ...facts,
-        dead,
-        policy,
-        deliveries,
-        dueMs: null,
-        isReset: false,
-        deadOffset: dead.sentBackOffset,
-        outline: new Outline(facts.offset),
-        deadOutline: new Outline(dead.sentBackOffset),
-        letterParts: [],
-      });
+      const consumer = existing ?? addSharedConsumer(call, topic, facts);
+      const { workers } = consumer.deliveries;
+      // A worker without an option must not undo what another one has asked for.
+      const kept = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
+      consumer.policy = {
+        maxDeliveries: given.maxDeliveries ?? kept.maxDeliveries,
+        backoffMs: given.backoffMs ?? kept.backoffMs,
+        maxBackoffMs: given.maxBackoffMs ?? kept.maxBackoffMs,
+      };
+      if (known === undefined) {
+        workers.join({ id, caller: guard.caller, sessionId, ...originOf(host, pid) });
+        holdings.recountConsumer(consumer);
+      }
       new SharedWork(call, consumer).onMove();
     };
   },
 
   'aeron.take'(call, input) {
-    const topic = call.topics.get(input.topic);
-    const consumer = sharedConsumerOf(topic, input.consumer);
-    const { guard } = call;
+    const consumer = sharedConsumerOf(call.topics.get(input.topic), input.consumer);
+    const { caller } = call.guard;
+    requireShort('done', input.done);
+    requireShort('returned', input.returned);
     return () => {
-      consumer.hasOtherUsers ||= guard.caller !== consumer.owner;
-      const result = new SharedWork(call, consumer).take(input, guard.caller);
-      if (result.unread.length > 0) {
-        call.answerWith((onLeader) =>
-          withRecords(call.topics, consumer, result, onLeader.filterOf(topic, null, consumer.name)),
-        );
+      consumer.hasOtherUsers ||= caller !== consumer.owner;
+      return new SharedWork(call, consumer).take(input, caller, call.sessionId);
+    };
+  },
+
+  'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
+    const { topics, guard, moment } = call;
+    const consumer = sharedConsumerOf(topics.get(topic), name);
+    const publishes = outputs.map((output) => {
+      guard.requireRight('aeron.publish', output);
+      // The row of a publish also names the pool of ids, which outputs do not have.
+      const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom: requireAnyRoom }, output);
+      requireNoIds(output.records);
+      return publish;
+    });
+    return () => {
+      const { deliveries } = consumer;
+      if (deliveries.isOpen(lease, id)) {
+        publishes.forEach((publish) => void publish());
       }
-      return result;
+      deliveries.done(lease, id, moment.nowMs);
+      deliveries.tidy(lease);
+      topics.dueWork.add(consumer);
     };
   },
 
@@ -133,10 +183,12 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       consumer.offset = offset;
       if (consumer.kind === 'single') {
         consumer.initialOffset = offset;
+        consumer.firstEpoch = topics.scalars.lastToken + 1;
+        consumer.lateOffset = 0;
         consumer.isReset = true;
       } else {
         keepSentBack(consumer);
-        consumer.isReset = true;
+        consumer.deliveries.reset();
         new SharedWork(call, consumer).onMove();
         topics.onProgress(consumer.dead, nowMs);
       }
@@ -181,7 +233,7 @@ type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'offset'>
 
 /** @throws Rejection LIMIT_REACHED or UNKNOWN_CONSUMER, and what `offsetOf` throws. */
 function checkNewConsumer(
-  { guard, topics, requireRoom }: Omit<CommandCall<'aeron.acquire'>, 'state' | 'answerWith'>,
+  { guard, topics, requireRoom }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
   topic: Topic,
   name: string,
   from: KnownStart | null,
@@ -195,27 +247,67 @@ function checkNewConsumer(
   return { name, owner, hasOtherUsers: false, offset: offsetOf(topic, from) };
 }
 
-function newSingleConsumer(facts: NewConsumer): SingleConsumer {
+function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic: RootTopic, facts: NewConsumer) {
+  const dead = topic.deadLetters.get(facts.name) ?? topics.createDeadLetters(topic, facts.name, facts.owner, moment);
+  return topics.addConsumer<SharedConsumer>(topic, {
+    kind: 'shared',
+    ...facts,
+    dead,
+    policy: NO_POLICY,
+    deliveries: new Deliveries(topics.keySeed, topics.scalars.lastToken + 1),
+    dueMs: null,
+    isAtLimit: false,
+    deadOffset: dead.sentBackOffset,
+    outline: new Outline(facts.offset),
+    deadOutline: new Outline(dead.sentBackOffset),
+    letter: null,
+  });
+}
+
+function originOf(host: string, pid: number): InstanceOrigin {
+  return { host: wellFormed(host), pid };
+}
+
+/** @throws Rejection INVALID_INPUT. */
+function requireWithin({ log: { nextOffset } }: Topic, offset: number): void {
+  if (offset > nextOffset) {
+    reject('INVALID_INPUT', `the offset is beyond the end: offset=${offset} nextOffset=${nextOffset}`);
+  }
+}
+
+function newSingleConsumer(facts: NewConsumer, firstEpoch: number): SingleConsumer {
   return {
     kind: 'single',
     ...facts,
     initialOffset: facts.offset,
     epoch: 0,
+    firstEpoch,
+    lateOffset: 0,
     instance: 0,
+    origin: null,
     sessionId: null,
     isReset: false,
   };
 }
 
-function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
-  const consumer = consumerOf(topic, name);
-  return consumer.kind === 'shared' ? consumer : rejectKind(topic, consumer);
+/** Binary searches are the work of a report, so their number is bounded as a whole. @throws Rejection INVALID_INPUT. */
+function requireShort(name: string, lists: CallInput<'aeron.take'>['done']): void {
+  const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
+  if (count > MAX_TAKE_COUNT) {
+    reject(
+      'INVALID_INPUT',
+      `a report names too many messages: field=${name} count=${count} maxCount=${MAX_TAKE_COUNT}`,
+    );
+  }
 }
 
-function rejectKind(topic: Topic, { kind, name }: Consumer): never {
-  const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
-  const facts = `topic=${topic.name} consumer=${name}`;
-  return reject('INVALID_INPUT', `this consumer was made by ${origin}: ${facts}. Use another name, or drop it first`);
+/** An id could be refused after an earlier output had been stored. @throws Rejection INVALID_INPUT. */
+function requireNoIds(records: Uint8Array): void {
+  for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
+    if (rawIdOf(records, start) !== undefined) {
+      reject('INVALID_INPUT', `what a handler publishes takes effect once, and has no id: position=${start}`);
+    }
+  }
 }
 
 /** Dead letters that were sent back, and are not done, count as dead again when their consumer forgets its messages. */

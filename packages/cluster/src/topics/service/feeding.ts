@@ -27,7 +27,7 @@ export function applyStep(
 ): Execution {
   let advance = undefined as (() => void) | undefined;
   const checked = dependencies.executor.runBuiltIn(true, () => {
-    const commit = prepare(dependencies, session, COMMIT, commitOf(step), () => undefined);
+    const commit = prepare(dependencies, session, COMMIT, commitOf(step), true);
     const { offset } = consumerOf(dependencies.state.topics.get(step.topic), step.consumer);
     if (offset !== step.from) {
       reject('OUT_OF_ORDER', `the message is not the next one of its consumer: offset=${offset} from=${step.from}`);

@@ -18,25 +18,31 @@ import {
   type LetterPart,
   letterStartOf,
   SharedWork,
-  supplyOf,
+  sourceOf,
   type WorkNote,
   wantedCountOf,
 } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
 const NOTE = 'note';
-const MAX_NOTE_LENGTH = 64 * 1024;
+const MAX_NOTE_LENGTH = 128 * 1024;
 /** Upper bounds for the fields of a note and of a part of a letter, besides their bytes. */
 const NOTE_FIELDS_LENGTH = 1500;
 const LETTER_FIELDS_LENGTH = 128;
-const MAX_LETTER_COUNT = 32;
+const MAX_LETTER_COUNT = 128;
+/** A note describes about this many messages with the default settings. A backlog needs more for each round. */
+const NOTE_ROW_COUNT = 700;
+const MAX_LEADING_COUNT = 7;
 
 interface Findings extends Partial<WorkNote> {
   readonly retention?: { readonly topicId: number; readonly cut: Cut | null };
 }
 
-/** The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. */
-type Note = readonly [type: typeof NOTE, subject: NoteSubject, findings: Findings | null];
+/**
+ * The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. A
+ * leading note has only a part of an outline, and another note follows it.
+ */
+type Note = readonly [type: typeof NOTE, subject: NoteSubject, findings: Findings | null, isLeading: boolean];
 
 /** @param message one that a service has sent to the log. No client can send such a message. */
 export function isNote(message: unknown): message is Note {
@@ -46,27 +52,39 @@ export function isNote(message: unknown): message is Note {
 /** Call it at the end of each entry that has made notes due. */
 export function offerNotes({ cluster, executor, state: { topics } }: TopicDependencies): void {
   for (const subject of topics.notes.due.splice(0)) {
-    let findings: Findings | null = null;
+    // All members must offer the same number of notes, so it depends only on the state.
+    const { consumer } = find(topics, subject);
+    const wantedCount = consumer === undefined ? 0 : wantedCountOf(topics, consumer);
+    const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / NOTE_ROW_COUNT) - 1), MAX_LEADING_COUNT);
+    let findings: Findings[] = [];
     cluster.asQuery(() => {
       const room = Math.min(MAX_NOTE_LENGTH, cluster.maxOfferLength) - NOTE_FIELDS_LENGTH;
-      findings = findingsAbout(topics, subject, executor.moment.nowMs, room);
+      findings =
+        consumer === undefined
+          ? [retentionOf(topics, subject, executor.moment.nowMs)]
+          : workNotesOf(topics, consumer, leadingCount, room);
     });
-    cluster.offerOwn(encode([NOTE, subject, findings] satisfies Note));
+    for (let index = 0; index <= leadingCount; index++) {
+      cluster.offerOwn(encode([NOTE, subject, findings[index] ?? null, index < leadingCount] satisfies Note));
+    }
   }
 }
 
-export function onNote({ executor: { moment, rules }, state }: TopicDependencies, [, subject, findings]: Note): void {
+export function onNote({ executor: { moment, rules }, state }: TopicDependencies, note: Note): void {
+  const [, subject, findings, isLeading] = note;
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
   const { retention, outline = null, letters = [] } = findings ?? {};
   if (consumer !== undefined) {
     const work = new SharedWork({ state, moment, rules }, consumer);
-    const needsNote = work.onNote({ outline, letters });
-    // A long letter keeps the turn, so that few consumers hold parts of one.
-    topics.notes.onNote(subject, consumer.letterParts.length > 0 && consumer.owner === subject.owner);
-    if (needsNote) {
-      topics.notes.ask({ ...subject, owner: consumer.owner });
+    const mayReadOn = work.onNote({ outline, letters });
+    if (!isLeading) {
+      // A long letter keeps the turn, so that few consumers hold parts of one.
+      topics.notes.onNote(subject, consumer.letter !== null && consumer.owner === subject.owner);
+      work.serve(mayReadOn);
     }
+  }
+  if (consumer !== undefined || isLeading) {
     return;
   }
   topics.notes.onNote(subject, findings === null);
@@ -81,15 +99,30 @@ function find({ all }: Topics, subject: NoteSubject) {
   return { topic, consumer: consumer?.kind === 'shared' ? consumer : undefined };
 }
 
-function findingsAbout(topics: Topics, subject: NoteSubject, nowMs: number, room: number): Findings {
-  const { topic, consumer } = find(topics, subject);
-  if (consumer !== undefined) {
-    const outline = readOutline(topics, consumer, consumer.deliveries.dying.size > 0 ? room / 4 : room);
-    return { outline, letters: readLetters(topics, consumer, room - (outline?.rows.length ?? 0)) };
-  }
+function retentionOf(topics: Topics, subject: NoteSubject, nowMs: number): Findings {
+  const { topic } = find(topics, subject);
   return topic === undefined || subject.consumer !== null
     ? {}
     : { retention: { topicId: topic.log.scalars.topicId, cut: findCut(topics, topic, nowMs) } };
+}
+
+/** The last note is filled first, so its outline is empty only if nothing could be read. */
+function workNotesOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
+  const { topic, outline } = sourceOf(consumer);
+  const partCount = Math.min(NOTE_ROW_COUNT, Math.floor(room / OUTLINED_LENGTH));
+  const lastCount = consumer.deliveries.dying.size > 0 ? Math.ceil(partCount / 4) : partCount;
+  const count = Math.min(wantedCountOf(topics, consumer), leadingCount * partCount + lastCount);
+  const rows = readOutline(topics, consumer, count);
+  const parts: WorkNote['outline'][] = [];
+  for (let end = rows.length / OUTLINED_LENGTH; parts.length <= leadingCount; ) {
+    const start = Math.max(0, end - (parts.length === 0 ? lastCount : partCount));
+    const part = rows.subarray(start * OUTLINED_LENGTH, end * OUTLINED_LENGTH);
+    parts.unshift({ topicId: topic.log.scalars.topicId, offset: outline.nextOffset + start, rows: part });
+    end = start;
+  }
+  const last = parts.pop() ?? null;
+  const letters = readLetters(topics, consumer, room - (last?.rows.length ?? 0));
+  return [...parts.map((part) => ({ outline: part })), { outline: count === 0 ? null : last, letters }];
 }
 
 function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
@@ -99,31 +132,28 @@ function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
 }
 
 /** It ends before a message that is damaged. */
-function readOutline(topics: Topics, consumer: SharedConsumer, room: number): WorkNote['outline'] {
-  const { topic, outline } = supplyOf(consumer);
-  const count = Math.min(wantedCountOf(topics, consumer), Math.floor(room / OUTLINED_LENGTH));
+function readOutline(topics: Topics, consumer: SharedConsumer, count: number): Uint8Array {
+  const { topic, outline } = sourceOf(consumer);
   const endOffset = outline.nextOffset + count;
   const reader = topics.readerOf(topic);
-  const parts: Buffer[] = [];
+  const parts: Uint8Array[] = [];
   for (let offset = outline.nextOffset, length = 0; offset < endOffset && length < AHEAD_LENGTH; ) {
     const batch = isStored(topic, offset) ? reader.batchAt(offset) : undefined;
     if (batch === undefined) {
       break;
     }
     const records = batch.records.subarray(batch.startOf(offset));
-    parts.push(outlineRowsOf(records, Math.min(endOffset, batch.nextOffset) - offset));
+    parts.push(outlineRowsOf(records, Math.min(endOffset, batch.nextOffset) - offset, batch.timeMs));
     length += records.length;
     offset = batch.nextOffset;
   }
-  return count === 0
-    ? null
-    : { topicId: topic.log.scalars.topicId, offset: outline.nextOffset, rows: Buffer.concat(parts) };
+  return Buffer.concat(parts);
 }
 
 function readLetters(topics: Topics, consumer: SharedConsumer, maxLength: number): LetterPart[] {
   const parts: LetterPart[] = [];
   let room = maxLength;
-  for (const delivery of consumer.deliveries.dying) {
+  for (const delivery of consumer.deliveries.dying.values()) {
     const isFirst = parts.length === 0;
     room -= LETTER_FIELDS_LENGTH;
     if (parts.length === MAX_LETTER_COUNT || (!isFirst && delivery.length > room)) {
@@ -131,7 +161,7 @@ function readLetters(topics: Topics, consumer: SharedConsumer, maxLength: number
     }
     const { offset } = delivery;
     const home = homeOf(consumer, delivery);
-    const start = isFirst ? letterStartOf(consumer) : 0;
+    const start = isFirst ? letterStartOf(consumer, delivery) : 0;
     const batch = isStored(home, offset) ? topics.readerOf(home).batchAt(offset) : undefined;
     const origin = batch && originOf(batch, delivery);
     const found = origin && {

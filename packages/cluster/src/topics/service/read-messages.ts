@@ -4,7 +4,6 @@ import {
   type CallInput,
   type Damage,
   decodeRecord,
-  type Lease,
   MAX_VALUE_LENGTH,
   type Outcome,
   type Place,
@@ -12,28 +11,29 @@ import {
   type ReadResult,
   RUN_LENGTH,
   type Run,
-  type Taken,
-  type TakeResult,
   type Verified,
 } from '@aeron/services/internal';
-import { failureOf, reject } from '../../machine/budgets.ts';
+import { reject } from '../../machine/budgets.ts';
 import type { ClientSession } from '../../service/client-session.ts';
+import type { MessagePlace } from '../store/deliveries.ts';
 import type { Batch } from '../store/segment-format.ts';
-import type { SharedConsumer } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
-import type { Topics } from '../store/topics.ts';
 import type { RecordFilter } from './guard.ts';
-import { isStored, supplyOf } from './shared-work.ts';
 
 /** The longest message at the shortest term length. It applies while a new leader opens its stream to a client. */
 const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
 /** The most that one read passes over because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
-/** The most that one take or one step of a verification reads from the disk. */
-const MAX_READ_LENGTH = 4 * 1024 ** 2;
+/** The most that one lease or one step of a verification reads from the disk. */
+export const MAX_READ_LENGTH = 4 * 1024 ** 2;
 /** So many fit the shortest answer. */
 const MAX_DAMAGE_COUNT = 8;
+
+/** The bytes of records in one answer. Half of a message is left for its fields. */
+export function answerLengthOf(session: ClientSession): number {
+  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
+}
 
 /** The answer to a read that has found nothing new. */
 export function nothingAt(place: Place): Outcome {
@@ -57,8 +57,7 @@ export function readFrom(
   const start = reader.locate(from, consumer);
   const runs: Run[] = [];
   let next: Place = start;
-  // Half of a message is left for the fields of the answer.
-  let room = Math.min(maxLength, MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
+  let room = Math.min(maxLength, answerLengthOf(session));
   let skippedCount = 0;
   let skippedLength = 0;
   while (next.offset < log.nextOffset) {
@@ -132,62 +131,13 @@ function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResu
 }
 
 /** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
-export function originOf(batch: Batch, { offset, isSentBack }: Pick<Lease, 'offset' | 'isSentBack'>) {
+export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace, 'offset' | 'isSentBack'>) {
   const record = batch.recordAt(offset);
   if (!isSentBack) {
     return { offset, timeMs: batch.timeMs, record };
   }
   const { headers } = decodeRecord(record, 0);
   return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
-}
-
-/** Adds the records to the leases that the members have agreed on. The worker gives back those that stay unread. */
-export function withRecords(
-  topics: Topics,
-  { dead }: SharedConsumer,
-  result: TakeResult,
-  filter: RecordFilter | undefined,
-): TakeResult {
-  const [ofMessages, ofLetters] = [topics.readerOf(dead.root), topics.readerOf(dead)];
-  const messages: Taken[] = [];
-  const hidden: number[] = [];
-  const unread: Lease[] = [];
-  let refusal: TakeResult['refusal'] = null;
-  for (const each of result.unread) {
-    const { lease, deliveryCount } = each;
-    const reader = each.isSentBack ? ofLetters : ofMessages;
-    if (refusal !== null || !isStored(reader.topic, each.offset) || reader.readLength > MAX_READ_LENGTH) {
-      unread.push(each);
-      continue;
-    }
-    try {
-      const { offset, timeMs, record } = originOf(reader.requireBatchAt(each.offset), each);
-      if (filter?.(record) === false) {
-        hidden.push(lease);
-      } else {
-        messages.push({ lease, offset, timeMs, deliveryCount, record });
-      }
-    } catch (thrown) {
-      refusal = failureOf(thrown);
-      unread.push(each);
-    }
-  }
-  return { ...result, messages, hidden, unread, refusal };
-}
-
-/**
- * Whether a worker should take, given that its consumer has work. It should not if the next message is damaged.
- *
- * @throws what `requireBatchAt` throws, once the workers have ended the messages that they hold.
- */
-export function isWorthTaking(topics: Topics, consumer: SharedConsumer): boolean {
-  const { ready, isHeld } = consumer.deliveries;
-  const { topic, outline } = supplyOf(consumer);
-  if (ready.size > 0 || outline.count > 0 || !isStored(topic, outline.offset)) {
-    return true;
-  }
-  const reader = topics.readerOf(topic);
-  return (isHeld ? reader.batchAt(outline.offset) : reader.requireBatchAt(outline.offset)) !== undefined;
 }
 
 /** One step through the files of a topic, also through the part that retention has cut off but not freed. */

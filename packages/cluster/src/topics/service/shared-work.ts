@@ -1,41 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hands out the messages of shared consumers, and stores their dead letters. It runs on all members, and reads no file.
- * See ADR 240 and ADR 262.
+ * Joins the pure rules of a shared consumer with its topic: where its next messages come from, its dead letters, its
+ * share of memory, and its timer. It runs on all members, and reads no file. See ADR 268 and ADR 262.
  */
 
 import { mix } from '@aeron/core/internal';
-import {
-  type CallInput,
-  type Lease,
-  MAX_VALUE_LENGTH,
-  TAKEN_LENGTH,
-  type TakeResult,
-  withOwnHeaders,
-} from '@aeron/services/internal';
+import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/services/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
-import { type Work, workOfBytes } from '../../machine/budgets.ts';
+import type { Work } from '../../machine/budgets.ts';
 import type { Moment } from '../../machine/cluster-time.ts';
-import type { Delivery, FailureRules } from '../store/deliveries.ts';
+import { type Circumstances, type Dying, IS_SENT_BACK, type MessagePlace } from '../store/deliveries.ts';
+import { handOut, type Supply } from '../store/hand-out.ts';
+import { NONE, ROW_LENGTH } from '../store/message-table.ts';
 import type { NoteSubject } from '../store/note-queue.ts';
 import { OUTLINED_LENGTH, type Outline } from '../store/outline.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { BLOCK_LENGTH } from '../store/segment-format.ts';
-import { type DeadLetters, type RootTopic, rejectGone, type SharedConsumer, type Topic } from '../store/topic.ts';
+import type { DeadLetters, RootTopic, SharedConsumer, Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
+import type { Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
+import type { TopicDependencies } from './topic-host.ts';
 
-/** The work of looking at one message, and of reading its block. One call or one timer stops at the limit. */
+/** The work of looking at one message, and of reading a block. One entry stops at the limit. */
 const MESSAGE_WORK = 16;
 const BLOCK_WORK = 4096;
-const WORK_LIMIT = 64 * BLOCK_WORK;
+const WORK_LIMIT = 128 * BLOCK_WORK;
 /** Letters that fail again may exceed a full share by this factor, or one of them would keep all from being freed. */
 const SENT_BACK_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
-export const AHEAD_LENGTH = 2 * 1024 ** 2;
+export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
 /** Where the next messages of a consumer come from. Dead letters that were sent back come first. */
-export interface Supply {
+export interface Source {
   readonly topic: Topic;
   readonly outline: Outline;
   readonly endOffset: number;
@@ -56,49 +53,61 @@ export interface LetterPart {
   readonly found: { readonly originOffset: number; readonly timeMs: number; readonly bytes: Uint8Array } | null;
 }
 
-export function supplyOf({ dead, deadOffset, outline, deadOutline }: SharedConsumer): Supply {
+export function sourceOf({ dead, deadOffset, outline, deadOutline }: SharedConsumer): Source {
   return deadOffset < dead.sentBackOffset
     ? { topic: dead, outline: deadOutline, endOffset: dead.sentBackOffset }
     : { topic: dead.root, outline, endOffset: dead.root.log.nextOffset };
 }
 
-/** The topic that has the message of a delivery. */
-export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<Delivery, 'isSentBack'>): Topic {
+/** The topic that has a message. */
+export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<MessagePlace, 'isSentBack'>): Topic {
   return isSentBack ? dead : dead.root;
 }
 
 /** Whether neither retention nor an operator has taken the message away. */
 export function isStored({ log }: Topic, offset: number): boolean {
-  return offset >= log.firstOffset && log.lossAt(offset) === undefined;
+  const { firstOffset, losses } = log.scalars;
+  return offset >= firstOffset && (losses.length === 0 || log.lossAt(offset) === undefined);
 }
 
-/** Whether a take would get a message or an error, or would ask for a note. */
-export function hasWork({ holdings, notes }: Topics, consumer: SharedConsumer): boolean {
-  const { outline, endOffset } = supplyOf(consumer);
-  const hasUnseen = outline.offset < endOffset && (outline.count > 0 || !notes.has(subjectOf(consumer)));
-  return !consumer.isReset && (consumer.deliveries.ready.size > 0 || (hasUnseen && holdings.mayHoldMore(consumer)));
-}
-
-/** The number of messages that the next note should describe. */
+/** The number of messages that the next notes should describe. */
 export function wantedCountOf({ holdings }: Topics, consumer: SharedConsumer): number {
-  const { topic, outline, endOffset } = supplyOf(consumer);
+  const { topic, outline, endOffset } = sourceOf(consumer);
+  if (outline.nextOffset >= endOffset || outline.recordsLength >= AHEAD_LENGTH / 2) {
+    return 0;
+  }
   const limit = holdings.outlineLimitOf(consumer);
-  const isLow = outline.count <= limit / 2 && outline.recordsLength < AHEAD_LENGTH / 2;
-  return isLow && isStored(topic, outline.nextOffset)
-    ? Math.max(0, Math.min(limit - outline.count, endOffset - outline.nextOffset))
+  return outline.count <= limit / 2 && isStored(topic, outline.nextOffset)
+    ? Math.min(limit - outline.count, endOffset - outline.nextOffset)
     : 0;
 }
 
-export function letterStartOf({ letterParts }: SharedConsumer): number {
-  return letterParts.reduce((sum, { length }) => sum + length, 0);
+export function letterStartOf({ letter }: SharedConsumer, { id }: Dying): number {
+  return letter?.id === id ? letter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
 }
 
-function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
+export function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
   return { owner, topic: dead.root.name, consumer: name };
 }
 
+/**
+ * Call it at the end of each entry that has left something in `dueWork`. This is the only place where messages are
+ * handed out, so the entry that publishes a message also assigns it.
+ */
+export function serveWorkers({ executor: { moment, rules }, state }: TopicDependencies): void {
+  const { dueWork } = state.topics;
+  const share = 1 / dueWork.size;
+  // Progress can let retention delete, which adds consumers again.
+  for (const consumer of dueWork) {
+    dueWork.delete(consumer);
+    new SharedWork({ state, moment, rules }, consumer, share).serve();
+  }
+}
+
 /** What one entry of the log does with one shared consumer. */
-export class SharedWork {
+export class SharedWork implements Supply {
+  readonly nowMs: number;
+  unseenCount = 0;
   readonly #topics: Topics;
   readonly #topic: RootTopic;
   readonly #dead: DeadLetters;
@@ -106,8 +115,10 @@ export class SharedWork {
   readonly #moment: Moment;
   readonly #work: Work;
   readonly #workEnd: number;
-  readonly #rules: FailureRules;
   readonly #deadLetterDiskLength: number;
+  #source: Source;
+  /** The blocks for one message of the topic, if all had the same length. */
+  readonly #blockRatio: number;
 
   /** @param workShare the part of one entry's work that this consumer gets. */
   constructor(
@@ -115,7 +126,8 @@ export class SharedWork {
     consumer: SharedConsumer,
     workShare = 1,
   ) {
-    const { dead, policy } = consumer;
+    const { dead } = consumer;
+    this.nowMs = moment.nowMs;
     this.#topics = state.topics;
     this.#topic = dead.root;
     this.#dead = dead;
@@ -123,125 +135,191 @@ export class SharedWork {
     this.#moment = moment;
     this.#work = state.work;
     this.#workEnd = state.work.total + Math.floor(workShare * WORK_LIMIT);
-    this.#rules = { policy, nowMs: moment.nowMs };
     this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
+    this.#source = sourceOf(consumer);
+    this.#blockRatio = blockRatioOf(dead.root);
   }
 
-  /**
-   * Applies the report of a worker, and gives it the leases of further messages. The leader adds their records.
-   *
-   * @throws Rejection MESSAGES_GONE, after the report has been applied.
-   */
-  take(input: CallInput<'aeron.take'>, caller: string): TakeResult {
+  get #circumstances(): Circumstances {
     const consumer = this.#consumer;
-    const { unread, lost } = this.#changing(() => {
-      const settled = consumer.deliveries.settle(input, this.#rules);
-      this.#wakeAt(settled.dueMs);
-      return { unread: consumer.isReset ? [] : this.#handOut(input, caller), lost: settled.lost };
-    });
-    return { messages: [], unread, hidden: [], refusal: null, hasMore: hasWork(this.#topics, consumer), lost };
+    return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.holdings.isScarce(consumer) };
   }
 
-  /** The consumer is new, or its next message has changed. */
+  /** Applies the report of a worker. That needs no instance, because it may come from one that was thought lost. */
+  take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
+    const { deliveries } = this.#consumer;
+    const { workers, scalars } = deliveries;
+    const lost = deliveries.settle(input, this.#circumstances);
+    const instance = workers.find(input.instance, caller);
+    const expired = scalars.untold;
+    scalars.untold = null;
+    if (instance !== undefined) {
+      workers.onTake(instance, input, sessionId, this.nowMs);
+      if (instance.isStopping && instance.unreceived !== undefined) {
+        deliveries.giveBack(instance.unreceived.number, instance.unreceived.ids, this.nowMs);
+      }
+      workers.review(instance);
+    }
+    this.#topics.dueWork.add(this.#consumer);
+    return { lost, expired };
+  }
+
+  /** Moves the consumer past what is missing at once, because the result of the command depends on that. */
   onMove(): void {
-    this.#changing(() => undefined);
+    this.#skipMissing();
+    this.#topics.dueWork.add(this.#consumer);
   }
 
   /**
    * The consumer may have changed since the leader has read this. What no longer fits is left out.
    *
-   * @returns whether the consumer needs another note.
+   * @returns false at a damaged message, where asking again would never end. The next take asks.
    */
   onNote({ outline: described, letters }: WorkNote): boolean {
-    const { topic, outline } = supplyOf(this.#consumer);
+    const consumer = this.#consumer;
+    const { holdings } = this.#topics;
+    const { topic, outline, endOffset } = this.#source;
     const fits = described?.topicId === topic.log.scalars.topicId && described.offset === outline.nextOffset;
     if (fits) {
-      outline.add(described.rows.subarray(0, OUTLINED_LENGTH * wantedCountOf(this.#topics, this.#consumer)));
+      const count = Math.min(holdings.outlineLimitOf(consumer) - outline.count, endOffset - outline.nextOffset);
+      outline.add(described.rows.subarray(0, OUTLINED_LENGTH * Math.max(0, count)));
+      holdings.recountConsumer(consumer);
     }
     for (const part of letters) {
       this.#onLetterPart(part);
     }
-    this.#afterChange();
-    // At a damaged message, asking again would never end. The next take asks.
-    return this.#needsNote(!fits || described.rows.length > 0);
+    return !fits || described.rows.length > 0;
   }
 
-  takeBackFrom(caller: string): void {
-    this.#changing(() => this.#consumer.deliveries.takeBackFrom(caller));
-  }
-
-  /** Ends the deadlines and the waits that are over. */
-  expire(): void {
+  evictWorkersOf(caller: string): void {
     const { deliveries } = this.#consumer;
-    this.#consumer.dueMs = null;
-    this.#wakeAt(this.#changing(() => deliveries.expire(this.#rules, () => this.#mayGoOn())));
-  }
-
-  #handOut({ count, maxLength, deadlineMs }: CallInput<'aeron.take'>, caller: string): Lease[] {
-    const { deliveries, name } = this.#consumer;
-    const { scalars } = this.#topics;
-    const { nowMs } = this.#moment;
-    const leases: Lease[] = [];
-    const blocks = new Set<number>();
-    let room = Math.min(maxLength, MAX_VALUE_LENGTH);
-    for (const delivery of this.#candidates(() => leases.length < count)) {
-      if (delivery === undefined || (!delivery.isSentBack && delivery.offset < this.#topic.log.firstOffset)) {
-        const offset = delivery?.offset ?? this.#consumer.offset;
-        return leases.length > 0 ? leases : rejectGone(this.#topic, `offset=${offset}`, name);
-      }
-      const { offset, isSentBack, length } = delivery;
-      const home = homeOf(this.#consumer, delivery);
-      if (!isStored(home, offset)) {
-        deliveries.finish(delivery); // it is a dead letter that was deleted, or an operator has given it up
-        continue;
-      }
-      room -= TAKEN_LENGTH + length;
-      if (room < 0 && leases.length > 0) {
-        break;
-      }
-      const blockCount = blocks.size;
-      this.#work.total +=
-        workOfBytes(length) + BLOCK_WORK * (blocks.add(likelyBlockOf(home, offset)).size - blockCount);
-      const lease = this.#topics.nextToken(nowMs);
-      this.#wakeAt(nowMs + deadlineMs);
-      deliveries.hold(delivery, lease, nowMs + deadlineMs, caller);
-      // The members can't compare the answer, because only the leader has it.
-      scalars.resultHash = mix(mix(mix(scalars.resultHash, lease), offset), delivery.count);
-      leases.push({ lease, offset, isSentBack, deliveryCount: delivery.count });
-    }
-    return leases;
-  }
-
-  #changing<Result>(change: () => Result): Result {
-    try {
-      return change();
-    } finally {
-      this.#afterChange();
-      if (this.#needsNote(true)) {
-        this.#topics.notes.ask(subjectOf(this.#consumer));
+    for (const instance of deliveries.workers.instances.values()) {
+      if (instance.caller === caller) {
+        deliveries.evict(instance, this.#circumstances);
+        this.#topics.dueWork.add(this.#consumer);
       }
     }
   }
 
-  #afterChange(): void {
+  /** Ends the leases that are over. */
+  expire(): void {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    const circumstances = this.#circumstances;
+    consumer.dueMs = null;
+    for (const instance of deliveries.workers.instances.values()) {
+      const mayGoOn = this.#work.total <= this.#workEnd;
+      this.#work.total += 1 + (mayGoOn && instance.untilMs <= this.nowMs ? MESSAGE_WORK * instance.heldCount : 0);
+      this.#wakeAt(mayGoOn ? deliveries.expire(instance, circumstances) : this.nowMs);
+    }
+    this.#topics.dueWork.add(consumer);
+  }
+
+  /** Hands out what can be handed out, and brings all that follows from the state of the consumer up to date. */
+  serve(mayReadOn = true): void {
     const consumer = this.#consumer;
     const topics = this.#topics;
-    this.#nextToBury();
-    if (consumer.isReset) {
-      consumer.deliveries = consumer.deliveries.held();
-      consumer.isReset = consumer.deliveries.count > 0;
+    const { deliveries } = consumer;
+    const { scalars, workers } = deliveries;
+    if (!deliveries.sweep(this.#topic.log.firstOffset, this.nowMs, () => this.mayGoOn())) {
+      this.#wakeAt(this.nowMs);
     }
+    this.#nextToBury();
+    scalars.isReset &&= deliveries.table.count > 0;
     this.#skipMissing();
-    if (consumer.deliveries.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+    topics.holdings.recountConsumer(consumer);
+    if (workers.open.size > 0 && topics.holdings.mayLease(consumer) && !scalars.isReset) {
+      this.#findUnseen();
+      handOut(deliveries, this);
+      this.#skipMissing();
+    }
+    // Without a credit, the end of a wait changes nothing. A take looks again.
+    for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
+      this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
+    }
+    if (scalars.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
       this.#onLettersDone();
     }
+    deliveries.table.shrink();
     topics.holdings.recountConsumer(consumer);
-    topics.onProgress(this.#topic, this.#moment.nowMs);
+    const { outline, endOffset } = sourceOf(consumer);
+    consumer.isAtLimit = outline.offset < endOffset && topics.holdings.roomLengthOf(consumer) < ROW_LENGTH;
+    topics.onProgress(this.#topic, this.nowMs);
+    if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
+      topics.notes.ask(subjectOf(consumer));
+    }
   }
 
-  #needsNote(mayReadOn: boolean): boolean {
+  takeIn(): number {
     const consumer = this.#consumer;
-    return consumer.deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(this.#topics, consumer) > 0);
+    const { deliveries } = consumer;
+    const { topic, outline } = this.#source;
+    const { offset } = outline;
+    const isSentBack = topic === this.#dead;
+    const row = deliveries.add(offset, outline.keyHash, outline.length, isSentBack);
+    deliveries.table.columns.mark[row] = outline.dueMs;
+    outline.shift();
+    if (isSentBack) {
+      consumer.deadOffset = offset + 1;
+    } else {
+      consumer.offset = offset + 1;
+    }
+    if (--this.unseenCount === 0 && isSentBack) {
+      this.#topics.holdings.recountConsumer(consumer);
+      this.#findUnseen();
+    }
+    // An operator has given it up since it was described.
+    if (!isStored(topic, offset)) {
+      deliveries.end(row, this.nowMs);
+      return NONE;
+    }
+    return row;
+  }
+
+  keeps(row: number): boolean {
+    const { deliveries } = this.#consumer;
+    const { offset, flags } = deliveries.table.columns;
+    const home = flags[row] & IS_SENT_BACK ? this.#dead : this.#topic;
+    if (isStored(home, offset[row])) {
+      return true;
+    }
+    // Otherwise it is a dead letter that was deleted, or an operator has given it up.
+    if (home === this.#topic && offset[row] < home.log.firstOffset) {
+      deliveries.drop(row, this.nowMs);
+    } else {
+      deliveries.end(row, this.nowMs);
+    }
+    return false;
+  }
+
+  blockOf(offset: number, isSentBack: boolean): number {
+    return isSentBack ? -1 - Math.floor(offset * blockRatioOf(this.#dead)) : Math.floor(offset * this.#blockRatio);
+  }
+
+  mayGoOn(): boolean {
+    this.#work.total += MESSAGE_WORK;
+    return this.#work.total < this.#workEnd;
+  }
+
+  nextLease(): number {
+    return this.#topics.nextToken(this.nowMs);
+  }
+
+  onLease({ number, instance, ids, untilMs }: Lease, blockCount: number): void {
+    const { scalars } = this.#topics;
+    // The members can't compare the answer, because only the leader has it.
+    scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
+    this.#work.total += BLOCK_WORK * blockCount;
+    this.#wakeAt(untilMs);
+  }
+
+  /** Counts the messages that are described, have not been deleted, and fit the memory. */
+  #findUnseen(): void {
+    const consumer = this.#consumer;
+    this.#source = sourceOf(consumer);
+    const { topic, outline } = this.#source;
+    const roomCount = Math.max(0, Math.floor(this.#topics.holdings.roomLengthOf(consumer) / ROW_LENGTH));
+    this.unseenCount = outline.offset < topic.log.firstOffset ? 0 : Math.min(outline.count, roomCount);
   }
 
   /** Passes over dead letters that were deleted, and over all that an operator has given up. */
@@ -260,88 +338,55 @@ export class SharedWork {
     const { used, limit } = this.#topics.holdings.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
     dead.doneOffset = this.#consumer.deadOffset;
     const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
-    this.#topics.deleteBefore(dead, endOffset, this.#moment.nowMs);
-  }
-
-  #mayGoOn(): boolean {
-    this.#work.total += MESSAGE_WORK;
-    return this.#work.total < this.#workEnd;
-  }
-
-  /**
-   * The ready messages, and then new ones whose key is free. Undefined means that retention has deleted the next one.
-   */
-  *#candidates(isWanted: () => boolean): Generator<Delivery | undefined> {
-    const consumer = this.#consumer;
-    const { deliveries } = consumer;
-    this.#skipMissing();
-    for (const delivery of deliveries.ready) {
-      if (!(isWanted() && this.#mayGoOn())) {
-        return;
-      }
-      yield delivery;
-    }
-    while (isWanted() && this.#topics.holdings.mayHoldMore(consumer) && this.#mayGoOn()) {
-      const { topic, outline } = supplyOf(consumer);
-      if (outline.offset < topic.log.firstOffset) {
-        return yield undefined;
-      }
-      if (outline.count === 0) {
-        return;
-      }
-      const isSentBack = topic === this.#dead;
-      const { offset, length, keyHash } = outline.shift();
-      consumer[isSentBack ? 'deadOffset' : 'offset'] = offset + 1;
-      const delivery = deliveries.add({ isSentBack, offset, length }, keyHash);
-      if (delivery !== undefined) {
-        yield delivery;
-      }
-    }
+    this.#topics.deleteBefore(dead, endOffset, this.nowMs);
   }
 
   /** @returns the oldest dying message, after those that can't become dead letters have left that state. */
-  #nextToBury(): Delivery | undefined {
+  #nextToBury(): Dying | undefined {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    for (const delivery of deliveries.dying) {
-      if (!isStored(homeOf(consumer, delivery), delivery.offset)) {
-        deliveries.release(delivery); // if retention has deleted the message, the next worker learns of that
-      } else if (this.#hasRoomToBury(delivery)) {
-        return delivery;
-      } else {
-        this.#wakeAt(deliveries.spare(delivery, this.#rules));
+    for (const dying of deliveries.dying.values()) {
+      if (!this.keeps(deliveries.table.find(dying.id))) {
+        continue;
       }
-      consumer.letterParts = [];
+      if (this.#hasRoomToBury(dying)) {
+        consumer.letter = consumer.letter?.id === dying.id ? consumer.letter : null;
+        return dying;
+      }
+      deliveries.keep(dying, this.#circumstances);
     }
+    consumer.letter = null;
     return undefined;
   }
 
   #onLetterPart({ topicId, offset, start, found }: LetterPart): void {
     const consumer = this.#consumer;
-    const delivery = this.#nextToBury();
-    const isSameMessage = delivery?.offset === offset && homeOf(consumer, delivery).log.scalars.topicId === topicId;
-    if (!isSameMessage || start !== letterStartOf(consumer)) {
+    const { deliveries } = consumer;
+    const dying = this.#nextToBury();
+    const isSameMessage = dying?.offset === offset && homeOf(consumer, dying).log.scalars.topicId === topicId;
+    if (!isSameMessage || start !== letterStartOf(consumer, dying)) {
       return;
     }
-    const { letterParts } = consumer;
-    consumer.letterParts = [];
+    const parts = consumer.letter?.parts ?? [];
+    consumer.letter = null;
     if (found === null) {
-      this.#wakeAt(consumer.deliveries.spare(delivery, this.#rules));
-    } else if (start + found.bytes.length < delivery.length) {
-      consumer.letterParts = [...letterParts, new Uint8Array(found.bytes)];
+      deliveries.keep(dying, this.#circumstances);
+    } else if (start + found.bytes.length < dying.length) {
+      consumer.letter = { id: dying.id, parts: [...parts, new Uint8Array(found.bytes)] };
     } else {
-      const letter = withOwnHeaders(Buffer.concat([...letterParts, found.bytes]), {
+      const letter = withOwnHeaders(Buffer.concat([...parts, found.bytes]), {
         'aeron-offset': String(found.originOffset),
         'aeron-time-ms': String(found.timeMs),
-        'aeron-deliveries': String(delivery.count),
-        'aeron-error': delivery.error ?? '',
+        'aeron-deliveries': String(dying.deliveryCount),
+        'aeron-reason': dying.reason,
+        'aeron-error': dying.error,
       });
       this.#topics.append(this.#dead, letter, 1, this.#moment);
-      consumer.deliveries.finish(delivery);
+      deliveries.end(deliveries.table.find(dying.id), this.nowMs);
     }
   }
 
-  #hasRoomToBury({ isSentBack }: Delivery): boolean {
+  #hasRoomToBury({ isSentBack }: Dying): boolean {
     const dead = this.#dead;
     // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
@@ -358,8 +403,6 @@ export class SharedWork {
   }
 }
 
-/** The number of the block that a message would be in, if all messages of its topic had the same length. */
-function likelyBlockOf({ log }: Topic, offset: number): number {
-  const count = log.nextOffset - (log.segments[0]?.firstOffset ?? 0);
-  return Math.floor((offset * (log.length / count)) / BLOCK_LENGTH);
+function blockRatioOf({ log }: Topic): number {
+  return log.length / Math.max(1, log.nextOffset - (log.segments[0]?.firstOffset ?? 0)) / BLOCK_LENGTH;
 }

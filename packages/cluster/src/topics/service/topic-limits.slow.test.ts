@@ -3,19 +3,24 @@
 
 import { outlineOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
-import { BUILT_IN_CALLS, type BuiltInCommand, isBuiltInCommand } from '@aeron/services/wire/built-in-calls';
+import {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  isBuiltInCommand,
+  isBuiltInQuery,
+} from '@aeron/services/wire/built-in-calls';
 import { decode, encode } from '@aeron/services/wire/encoding';
-import { SET_LIMIT } from '@aeron/services/wire/envelope';
+import { decodeAnswer, SET_LIMIT } from '@aeron/services/wire/envelope';
 import { POOL_NAMES } from '@aeron/services/wire/pools';
 import { encodeRecord } from '@aeron/services/wire/records';
-import { TAKE_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
-import { emptyLossOf } from '../../typed/service/fixtures/valid-inputs.ts';
+import { TestWorker } from '../../typed/service/fixtures/test-worker.ts';
+import { emptyLossOf, valid } from '../../typed/service/fixtures/valid-inputs.ts';
 import { Requests } from '../../typed/service/requests.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
-import { consumerInfo, deadLetterCountOf } from '../store/topic.ts';
+import { consumerInfo, deadLetterCountOf, sharedConsumerOf } from '../store/topic.ts';
 import { TOPICS_TIMER_ID } from './topic-timer.ts';
 import { shownConsumers, shownTopics } from './topic-usage.ts';
 
@@ -24,8 +29,8 @@ const MIB = 1024 ** 2;
 const DISK_LENGTH = 40 * MIB;
 const RESERVE_LENGTH = 16 * MIB;
 const OF = { topic: 't', consumer: 'c' };
-const TAKE = { count: 1, maxLength: 500_000, deadlineMs: 1e6, done: [], failed: [], returned: [], extended: [] };
-const JOIN = { from: 'start', maxDeliveries: 1, backoffMs: 0, maxBackoffMs: 0 };
+const ORIGIN = { instance: 1, host: '', pid: 1 };
+const JOIN = { from: 'start', ...ORIGIN, maxDeliveries: 1, backoffMs: 0, maxBackoffMs: 0 };
 const READ = { topic: 't', from: 'now', maxLength: 100, only: null, reader: 1, consumer: null, epoch: 0 };
 const server = defineService({ version: 1, topics: true });
 
@@ -43,7 +48,13 @@ function start(
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
     const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
-    const facts = { id: sessions.size, responseChannel: 'aeron:ipc', encodedPrincipal: Buffer.from(name), send };
+    const facts = {
+      id: sessions.size,
+      responseChannel: 'aeron:ipc',
+      encodedPrincipal: Buffer.from(name),
+      maxMessageLength: MIB,
+      send,
+    };
     return (sessions.get(name) ?? sessions.set(name, facts as never).get(name)) as never;
   };
   const nothing = (): void => undefined;
@@ -82,8 +93,15 @@ function start(
     const callerId = send(name, [0, 0, 1, 7])[2];
     const command = (call: string, input: unknown) => [1, id, callerId, 7, id++, null, call, input];
     const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
-    const take = (input: object = {}) =>
-      TAKE_RESULT.unpack(send(name, command('aeron.take', { ...OF, ...TAKE, ...input }))[2]);
+    const attempt = (call: string, input: unknown) => {
+      const { length } = answers;
+      if (isBuiltInQuery(call)) {
+        ask(name, call, input);
+      }
+      return decodeAnswer(isBuiltInQuery(call) ? answers.splice(length)[0] : send(name, command(call, input)))?.outcome;
+    };
+    const worker = new TestWorker(attempt, { ...OF, leaseMs: 1e6 });
+    const take = worker.take.bind(worker);
     /** Takes all that it gets, and keeps it. @returns the number of messages. */
     const holdAll = (of: object): number => {
       const { length } = take({ ...of, count: 1000 }).messages;
@@ -91,14 +109,14 @@ function start(
     };
     /** Lets each message that it gets fail. */
     const failAll = (of: object): void => {
-      for (let { messages } = take(of); messages.length > 0; ) {
-        messages = take({ ...of, failed: messages.map(({ lease }) => ({ lease, error: '' })) }).messages;
+      for (let { messages } = take({ ...of }); messages.length > 0; ) {
+        messages = take({ ...of, failed: messages }).messages;
       }
     };
     /** @returns how many messages of 100 KB the topic has taken before it refused one; at most 200. */
     const fill = (topic: string): number =>
       range(200).filter(() => codeOf('aeron.publish', { topic, records: recordOf(100_000) }) === null).length;
-    return { command, codeOf, take, holdAll, failAll, fill };
+    return { command, codeOf, take, holdAll, failAll, fill, worker };
   };
   const ask = (name: string, call: string, input: unknown) => requests.onQuery(sessionOf(name), [2, id++, call, input]);
   /** Lets time pass, with the timer of the topics. @returns the number of entries that the timer has added. */
@@ -163,7 +181,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
     codeOf('aeron.reset', { ...OF, from: 'start' });
     codeOf('aeron.redeliver', OF);
     for (let taken = take(); taken.messages.length > 0; ) {
-      taken = take({ failed: [{ lease: taken.messages[0]?.lease, error: '' }] });
+      taken = take({ failed: taken.messages });
     }
   }
   const topic = state.topics.get('t');
@@ -177,7 +195,7 @@ it('access lists and the files of a topic are bounded', () => {
   const read = range(32).map((index) => `${index}`.padEnd(255));
   expect(codeOf('aeron.create', { topic: 't', settings: { access: { read } } })).toBe('INVALID_INPUT');
   codeOf('aeron.create', { topic: 't', settings: { maxAgeMs: 1000, keepUnread: true } });
-  codeOf('aeron.acquire', { ...OF, from: 'start', instance: 1 });
+  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
   for (let count = 0; count < 500; count++) {
     cluster.time += 125;
     codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
@@ -191,12 +209,12 @@ it('waits without news cost an entry nothing, and a change of access ends them',
   const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');
   codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
-  codeOf('aeron.acquire', { ...OF, from: 'start', instance: 1 });
+  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
   for (const reader of range(100)) {
     ask('eve', 'aeron.await', { ...OF, reader: 2 * reader });
     ask('eve', 'aeron.read', { ...READ, reader: 2 * reader + 1 });
   }
-  const change = () => codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', instance: 1 });
+  const change = () => codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', ...ORIGIN });
   change();
   askedCount = 0;
   change();
@@ -215,9 +233,9 @@ it('a worker that may not see an event does not take it from one that may', () =
   const of = { ...OF, topic: '$events' };
   ann.codeOf('aeron.join', { ...of, ...JOIN });
   ann.codeOf('place', null);
-  const { refusal, messages, unread } = eve.take(of);
-  eve.take({ ...of, count: 0, returned: unread.map(({ lease }) => lease) });
-  expect([refusal?.code, messages, ann.take(of).messages]).toMatchObject(['FORBIDDEN', [], [{ deliveryCount: 1 }]]);
+  const { outcome } = eve.take(of);
+  eve.take({ ...of, isStopping: true });
+  expect([outcome?.code, ann.take(of).messages]).toMatchObject(['FORBIDDEN', [{ repeat: undefined }]]);
 });
 
 it('a standby refuses a query with a stray field', () => {
@@ -311,11 +329,15 @@ describe('dead letters', () => {
     return { ...stage, eve, ann, bury, letterCountOf };
   }
 
-  it('of all consumers of one caller have one share, also when deadlines make them', () => {
+  it('of all consumers of one caller have one share, also when a lost worker makes them', () => {
     const { eve, ann, bury, advance, letterCountOf } = withMessages();
     expect([bury(eve, 'a'), bury(eve, 'b'), bury(eve, 'c')]).toEqual([10, 4, 0]);
     eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'hung' });
-    expect(eve.holdAll({ consumer: 'hung', deadlineMs: 1 })).toBe(10);
+    const hung = { consumer: 'hung', leaseMs: 1 };
+    eve.take(hung);
+    advance(1000);
+    const [{ lease, id } = { lease: 0, id: 0 }] = eve.take(hung).messages;
+    expect(eve.take({ ...hung, count: 0, extended: [{ lease, id, durationMs: 1, isTrial: true }] }).lost).toEqual([]);
     advance(1000);
     expect([letterCountOf('hung'), bury(ann, 'own')]).toEqual([0, 7]);
   });
@@ -339,9 +361,9 @@ describe('dead letters', () => {
     bury(eve, 'c');
     bury(eve, 'rest');
     eve.codeOf('aeron.redeliver', OF);
-    eve.take({ count: 0, failed: [{ lease: eve.take().messages[0]?.lease, error: '' }] });
+    eve.take({ count: 0, failed: eve.take().messages });
     for (let { messages } = eve.take(); messages.length > 0; ) {
-      messages = eve.take({ done: messages.map(({ lease }) => lease) }).messages;
+      messages = eve.take({ done: messages }).messages;
     }
     advance(660_000);
     expect(bury(eve, 'next')).toBe(9);
@@ -353,7 +375,7 @@ describe('dead letters', () => {
   ])('of a topic that is later given %j are down to %d after that age', (settings, count) => {
     const { eve, ann, bury, advance, letterCountOf } = withMessages();
     bury(eve, 'c');
-    eve.codeOf('aeron.acquire', { topic: 't/c/dead', consumer: 'behind', from: 'start', instance: 1 });
+    eve.codeOf('aeron.acquire', { topic: 't/c/dead', consumer: 'behind', from: 'start', ...ORIGIN });
     ann.codeOf('aeron.configure', { topic: 't', settings });
     advance(15_000);
     expect(letterCountOf('c')).toBe(10);
@@ -363,7 +385,7 @@ describe('dead letters', () => {
 });
 
 it('the messages that the workers of one caller hold leave room for those of another', () => {
-  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40, 640 * MIB);
+  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   eve.codeOf('aeron.create', { topic: 't', settings: {} });
   eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
@@ -371,28 +393,66 @@ it('the messages that the workers of one caller hold leave room for those of ano
     caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
     return caller.holdAll({ consumer });
   };
-  expect([
-    range(19)
-      .map((index) => hold(eve, `w${index}`))
-      .at(-1),
-    hold(ann, 'own'),
-  ]).toEqual([22, 10_000]);
+  const counts = range(12).map((index) => hold(eve, `w${index}`));
+  expect([counts[0], counts.at(-1), hold(ann, 'own')]).toEqual([10_000, 120, 10_000]);
   expect(requests.usage().heldMemoryLength.identity).toBe('eve');
   // A worker of another topic waits for that room.
   const other = { ...OF, topic: 'other' };
   eve.codeOf('aeron.create', { topic: 'other', settings: {} });
-  eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(100).fill(recordOf(0))) });
+  eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(200).fill(recordOf(0))) });
   eve.codeOf('aeron.join', { ...other, ...JOIN });
   eve.holdAll(other);
-  ask('eve', 'aeron.await', { ...other, reader: 1 });
+  ask('eve', ...valid('aeron.receive', { ...other, instance: eve.worker.instance, knowsLimit: true }));
   expect([answers.length, eve.codeOf('aeron.delete', { topic: 't' }), answers.length]).toEqual([0, null, 1]);
+});
+
+it('the workers of one caller have a share, and end with their session or their last message', () => {
+  const { callerOf, requests, sessionOf } = start();
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  const join = (caller: typeof eve, consumer: string, instance: number) =>
+    caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer, instance });
+  eve.codeOf('aeron.create', { topic: 't', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
+  join(eve, 'c', 1);
+  const { messages } = eve.take();
+  const codes = range(9999).map((index) => join(eve, 'c', 1e6 + index));
+  expect([codes.indexOf('LIMIT_REACHED'), join(ann, 'own', 1)]).toEqual([9998, null]);
+  requests.onSessionClose(sessionOf('eve'));
+  expect(requests.usage().workers.used).toBe(1);
+  eve.take({ done: messages, isStopping: true });
+  expect(requests.usage().workers).toMatchObject({ identity: 'ann', used: 1 });
+});
+
+it('a million waiting retries fit the default limit, and a healthy key goes on beside them', () => {
+  const { callerOf, requests, state } = start(undefined, 2 ** 40, 640 * MIB);
+  const { codeOf, take } = callerOf('eve');
+  codeOf('aeron.create', { topic: 't', settings: {} });
+  codeOf('aeron.join', { ...OF, ...JOIN, maxDeliveries: 5 });
+  const consumer = sharedConsumerOf(state.topics.get('t'), 'c');
+  const { deliveries } = consumer;
+  // The way through the log would take a minute.
+  for (let key = 1; key <= 1_000_000; key++) {
+    const row = deliveries.add(0, key, 8, false);
+    deliveries.lineUp(row);
+    deliveries.table.columns.failureCount[row] = 1;
+    deliveries.put(row, 1e12 + (key % 2) * 3_600_000, 1e12);
+  }
+  codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(5000).fill(recordOf(0))) });
+  const isNew = ({ id }: { id: number }): boolean => id >= 1_000_000;
+  expect([take({ count: 10 }).messages.filter(isNew).length, consumer.isAtLimit]).toEqual([5, false]);
+  const { used, limit } = requests.usage().heldMemoryLength;
+  const { columns, retries } = deliveries.table;
+  const arrays = [...Object.values(columns), retries.rows] as Uint8Array[];
+  const slotsLength = 6 * columns.id.length;
+  expect([used < 0.9 * limit, limit]).toEqual([true, 80 * MIB]);
+  expect(arrays.reduce((sum, { byteLength }) => sum + byteLength, slotsLength)).toBeLessThan(72 * MIB);
 });
 
 it('the consumers of one caller push another neither out of a topic nor out of the metrics', () => {
   const { callerOf, state, requests } = start();
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   const acquire = (caller: typeof eve, consumer: string, from: string) =>
-    caller.codeOf('aeron.acquire', { ...OF, consumer, from, instance: 1 });
+    caller.codeOf('aeron.acquire', { ...OF, consumer, from, ...ORIGIN });
   for (const topic of [...range(100).map((index) => `e${index}`), 't']) {
     const owner = topic === 't' ? ann : eve;
     owner.codeOf('aeron.create', { topic, settings: {} });
@@ -422,7 +482,7 @@ describe('the timer', () => {
     for (const topic of names) {
       caller.codeOf('aeron.create', { topic, settings });
       caller.codeOf('aeron.publish', { topic, records: recordOf(0) });
-      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', instance: 1 });
+      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', ...ORIGIN });
     }
     return caller;
   }
@@ -461,7 +521,7 @@ describe('removing a caller', () => {
     const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
     member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', rights: ['create'] });
     member.codeOf('aeron.create', { topic: 't', settings: { access: { read: ['eve', 'ann'], consume: ['eve'] } } });
-    member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) });
+    member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(200).fill(recordOf(0))) });
     for (const topic of range(250).map((index) => `e${index}`)) {
       eve.codeOf('aeron.create', { topic, settings: { access: { publish: ['ann'] } } });
       eve.codeOf('aeron.publish', { topic, records: recordOf(10, 'id') });
@@ -515,7 +575,7 @@ describe('removing a caller', () => {
     member.codeOf('aeron.create', { topic: 't', settings: {} });
     member.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
     member.codeOf('aeron.join', { ...OF, ...JOIN });
-    eve.take({ deadlineMs: 3e12 });
+    eve.take({ leaseMs: 3e12 });
     member.codeOf('aeron.reset', { ...OF, from: 'start' });
     expect([member.holdAll({}), member.codeOf('aeron.removeCaller', REMOVE), member.holdAll({})]).toEqual([0, null, 1]);
   });
@@ -531,6 +591,7 @@ describe('removing a caller', () => {
     const heldBy = (name: string) => ({
       ...state.topics.holdings.infoOf(name),
       name: '',
+      heldBytes: state.topics.holdings.heldMemory.amountOf(name) > 0, // its leases end
       ids: state.keys.shares.amountOf(name),
     });
     const before = [heldBy('eve'), heldBy('ann')];
@@ -546,22 +607,35 @@ it('a command makes only those pools grow that its row names', () => {
   const named = { ...OF, consumer: 'single' };
   const grant = { caller: 'eve', topics: '*', rights: ['read'] };
   const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
+  let taken: ReturnType<typeof take>['messages'] = [];
   const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
     'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
     'aeron.acquire': () => codeOf('aeron.publish', { topic: 't', records: recordOf(0) }),
-    'aeron.reset': () => codeOf('aeron.reset', { ...OF, from: 'now' }),
+    'aeron.take': () => (taken = take({ count: 2 }).messages),
+    'aeron.reset': () => {
+      take({ isStopping: true, done: taken });
+      codeOf('aeron.reset', { ...OF, from: 'now' });
+    },
   };
   const inputs: Record<BuiltInCommand, () => object> = {
     'aeron.create': () => ({ topic: 't', settings: {} }),
     'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
     'aeron.declare': () => ({ topic: 't', settings: { maxBytes: null } }),
     'aeron.publish': () => ({ topic: 't', records }),
-    'aeron.acquire': () => ({ ...named, from: 'start', instance: 1 }),
-    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 1, isLast: true }),
+    'aeron.acquire': () => ({ ...named, from: 'start', ...ORIGIN }),
+    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 500, isLast: true }),
+    'aeron.commitLate': () => ({ ...named, epoch: 1e15, offset: 1 }),
     'aeron.join': () => ({ ...OF, ...JOIN }),
-    'aeron.take': () => ({ ...OF, ...TAKE, count: 100, failed: [{ lease: take().messages[0]?.lease, error: '' }] }),
+    'aeron.take': () => {
+      const failed = [{ lease: taken[0]?.lease, id: taken[0]?.id, reason: 'failed', error: '', next: null }];
+      return valid('aeron.take', { ...OF, concurrency: 100, maxLength: 100_000, failed })[1];
+    },
+    'aeron.finish': () => {
+      const outputs = [{ topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) }];
+      return { ...OF, lease: taken[1]?.lease, id: taken[1]?.id, outputs };
+    },
     'aeron.redeliver': () => OF,
-    'aeron.reset': () => ({ ...OF, from: { offset: 200 } }),
+    'aeron.reset': () => ({ ...OF, from: { offset: 0 } }),
     'aeron.dropConsumer': () => OF,
     'aeron.grant': () => grant,
     'aeron.revoke': () => grant,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The periodic work of topics: retention by age, and the deadlines and waits of shared consumers. */
+/** The periodic work of topics: retention by age, and the leases and waits of shared consumers. */
 
 import { deadlineOf } from '../../machine/cluster-time.ts';
 import { inTurns } from '../../machine/shares.ts';

@@ -27,6 +27,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
     topicDiskLength: fullestOf(named, anonymous),
     deadLetterDiskLength: holdings.deadLetterBytes.usage(limits.deadLetterDiskLength),
     heldMemoryLength: holdings.heldMemory.usage(holdings.heldLimit),
+    workers: holdings.workers.usage(POOLS.workers.limit),
     topicNames: holdings.topicNames.usage(POOLS.topicNames.limit),
     consumerNames: holdings.consumerNames.usage(POOLS.consumerNames.limit),
     topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), facts: `topic=${crowded.name}` },

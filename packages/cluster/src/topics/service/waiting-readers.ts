@@ -9,18 +9,19 @@ import {
   type Place,
   POOLS,
   READ_RESULT,
+  type Received,
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { identityOf } from '../../machine/identity.ts';
 import { requireRoom, Shares } from '../../machine/shares.ts';
 import type { ClientSession } from '../../service/client-session.ts';
-import { activeConsumerOf, type Consumer, consumerOf, rootOf, type Topic } from '../store/topic.ts';
+import { activeConsumerOf, consumerOf, rejectKind, rootOf, sharedConsumerOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
-import { isWorthTaking, nothingAt, readFrom } from './read-messages.ts';
-import { hasWork } from './shared-work.ts';
+import { nothingAt, readFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
+import { mayHaveNews, newsOf, type WorkerWait } from './worker-news.ts';
 
 const MAX_REQUESTS_PER_READER = 8;
 /** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
@@ -29,6 +30,10 @@ const SERVED_READ_LENGTH = 16 * 1024;
 /** Decoding an event for a filter costs as much as sending this many bytes, also if the event is then left out. */
 const FILTERED_EVENT_LENGTH = 1024;
 const DONE: Outcome = { code: null, result: undefined };
+const TAKE_AGAIN: Outcome = {
+  code: null,
+  result: { leased: null, isUnknown: false, isAtLimit: false } satisfies Received,
+};
 
 interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 'consumer' | 'epoch'> {
   readonly call: 'aeron.read';
@@ -38,6 +43,11 @@ interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 
 
 interface ConsumerWait {
   readonly call: 'aeron.await';
+  readonly consumer: string;
+}
+
+interface LeaseWait extends WorkerWait {
+  readonly call: 'aeron.receive';
   readonly consumer: string;
 }
 
@@ -54,7 +64,7 @@ interface Reader {
   readonly id: number;
   readonly session: ClientSession;
   readonly topic: Topic;
-  readonly wait: ReadWait | ConsumerWait;
+  readonly wait: ReadWait | ConsumerWait | LeaseWait;
   /** The ids of the requests that wait, oldest first. */
   readonly requestIds: number[];
   /** About the bytes that its answers have cost. */
@@ -63,7 +73,9 @@ interface Reader {
 }
 
 /** The readers of a topic that wait for the same thing, the longest waiting first. */
-interface Group extends Pick<Reader['wait'], 'call' | 'consumer'> {
+interface Group {
+  /** That of its first reader. */
+  readonly wait: Reader['wait'];
   /** What was true when the group was last looked at. */
   seen: WaitFacts;
   readonly readers: Set<Reader>;
@@ -124,12 +136,11 @@ export class WaitingReaders {
       }
       reader.requestIds.push(requestId);
     }
-    const { call, consumer } = reader.wait;
+    const { wait } = reader;
     const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
     const group = groups.get(groupKeyOf(reader)) ?? {
-      call,
-      consumer,
-      seen: waitFactsOf(this.#dependencies.state.topics, reader.topic, consumer),
+      wait,
+      seen: waitFactsOf(this.#dependencies.state.topics, reader.topic, wait.consumer),
       readers: new Set(),
     };
     group.readers.add(reader);
@@ -165,7 +176,7 @@ export class WaitingReaders {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // The session may have been woken for work that it never took.
+    // Its workers may have come back in another session, and now need a new credit.
     this.#lookAtAll();
   }
 
@@ -187,38 +198,37 @@ export class WaitingReaders {
   /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
   #serveTopic(topic: Topic, sent: Shares): void {
     const { topics } = this.#dependencies.state;
+    const { nowMs } = this.#dependencies.executor.moment;
     const isDeleted = topics.all.get(topic.name) !== topic;
     for (const group of this.#waiting.get(topic)?.values() ?? []) {
-      const consumer = group.consumer === null ? undefined : topic.consumers.get(group.consumer);
-      const { seen } = group;
-      const facts = waitFactsOf(topics, topic, group.consumer);
+      const { seen, wait } = group;
+      const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
+      const facts = waitFactsOf(topics, topic, wait.consumer);
       const hasNews =
-        group.call === 'aeron.read'
+        wait.call === 'aeron.read'
           ? facts.nextOffset !== seen.nextOffset || facts.epoch !== seen.epoch
-          : consumer === undefined || isAvailable(topics, consumer);
+          : wait.call === 'aeron.await'
+            ? consumer?.kind !== 'single' || consumer.sessionId === null
+            : consumer?.kind !== 'shared' || mayHaveNews(topics, consumer, wait, nowMs);
       const hasOtherRights = facts.settings !== seen.settings || facts.rightsChangeCount !== seen.rightsChangeCount;
       group.seen = facts;
       if (isDeleted || hasNews || hasOtherRights) {
-        this.#serveGroup(group, consumer?.kind === 'shared', sent);
+        this.#serveGroup(group, sent);
       }
     }
   }
 
-  /** @param wakesOne what a worker does next is another change, which wakes the next one. */
-  #serveGroup({ readers }: Group, wakesOne: boolean, sent: Shares): void {
+  #serveGroup({ readers }: Group, sent: Shares): void {
     for (const reader of readers) {
       const { session, wait, servedLength } = reader;
       const identity = identityOf(session);
       if (sent.isFull(identity, SERVED_LENGTH)) {
         // A woken instance asks for its name or its work, and so learns what has changed.
-        reader.isWoken = wait.call === 'aeron.await';
-        this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : DONE);
+        const woken = wait.call === 'aeron.await' ? DONE : TAKE_AGAIN;
+        this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : woken);
       } else {
         this.#serve(reader);
         sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
-      }
-      if (wakesOne && reader.isWoken) {
-        return;
       }
     }
   }
@@ -251,8 +261,17 @@ export class WaitingReaders {
     guard.requireRight(wait.call, { topic: topic.name, consumer: wait.consumer });
     if (wait.call === 'aeron.await') {
       const consumer = consumerOf(topic, wait.consumer);
-      reader.isWoken = isAvailable(topics, consumer) && (consumer.kind === 'single' || isWorthTaking(topics, consumer));
+      reader.isWoken = consumer.kind === 'single' ? consumer.sessionId === null : rejectKind(topic, consumer);
       return reader.isWoken ? DONE : undefined;
+    }
+    if (wait.call === 'aeron.receive') {
+      const filter = guard.filterOf(topic, null, wait.consumer);
+      const { nowMs } = this.#dependencies.executor.moment;
+      const facts = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
+      const result = newsOf(topics, sharedConsumerOf(topic, wait.consumer), wait, facts);
+      reader.isWoken = result !== undefined;
+      reader.servedLength += result?.leased?.records.length ?? 0;
+      return result && { code: null, result };
     }
     if (wait.consumer !== null) {
       activeConsumerOf(topic, wait.consumer, wait.epoch);
@@ -302,17 +321,14 @@ function charged(filter: RecordFilter, reader: Reader): RecordFilter {
   };
 }
 
-function groupKeyOf({ wait: { call, consumer } }: Reader): string {
-  return `${call} ${consumer ?? ''}`;
+function groupKeyOf({ wait }: Reader): string {
+  const worker =
+    wait.call === 'aeron.receive' ? ` ${wait.instance} ${wait.received} ${wait.knowsLimit} ${wait.caller}` : '';
+  return `${wait.call} ${wait.consumer ?? ''}${worker}`;
 }
 
 function waitFactsOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitFacts {
   const consumer = name === null ? undefined : topic.consumers.get(name);
   const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
   return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, rightsChangeCount, epoch };
-}
-
-/** Whether the name of a single consumer is free, or a shared one has work. */
-function isAvailable(topics: Topics, consumer: Consumer): boolean {
-  return consumer.kind === 'single' ? consumer.sessionId === null : hasWork(topics, consumer);
 }

@@ -1,167 +1,573 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NO_KEY } from '@aeron/services/wire/records';
-import type { RetryPolicy, Settlement } from '@aeron/services/wire/topic-values';
-import { Deliveries, type Delivery } from './deliveries.ts';
+import type { Credit, FailedMessage, RetryPolicy, WorkReport } from '@aeron/services/wire/work-values';
+import fc from 'fast-check';
+import { Deliveries, IS_SUSPECT } from './deliveries.ts';
+import { handOut, hasDue, type Supply } from './hand-out.ts';
+import type { Instance } from './workers.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
-const NOW_MS = 1000;
-const KEY = 7;
+const [A, B] = [7, 8];
+const LEASE_MS = 5000;
+const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
 
-/** The messages have the offsets from 0 on. To keep the tests short, the lease of each is its offset. */
-function start(keys: number[], given: Partial<RetryPolicy> = {}) {
-  const deliveries = new Deliveries();
-  const policy = { maxDeliveries: 10, backoffMs: 100, maxBackoffMs: 500, ...given };
-  const settle = (report: Partial<Settlement>) =>
-    deliveries.settle({ done: [], failed: [], returned: [], extended: [], ...report }, { policy, nowMs: NOW_MS });
-  keys.forEach((key, offset) => void deliveries.add({ isSentBack: false, offset, length: 9 }, key));
-  return {
-    deliveries,
-    dying: () => Array.from(deliveries.dying, ({ offset, error }) => `${offset}: ${error}`),
-    spare: (delivery: Delivery) => deliveries.spare(delivery, { policy, nowMs: NOW_MS }),
-    settle,
-    ready: () => Array.from(deliveries.ready, ({ offset }) => offset),
-    /** Gives the oldest ready message to a worker. */
-    take(deadlineMs = 5000, caller = 'ann'): Delivery {
-      const [delivery] = [...deliveries.ready] as [Delivery];
-      deliveries.hold(delivery, delivery.offset, deadlineMs, caller);
-      return delivery;
+type Unseen = number | { key?: number; dueMs?: number; isSentBack?: boolean; length?: number; offset?: number };
+
+/** Each message has its id as its offset, unless it names another. A number stands for a message with that key. */
+function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) {
+  const policy = { maxDeliveries: null, backoffMs: 100, maxBackoffMs: 100, ...options };
+  const unseen = [...messages];
+  const none: WorkReport = { done: [], failed: [], returned: [], extended: [] };
+  const circumstances = () => ({ policy, nowMs: scene.nowMs, isScarce: scene.isScarce });
+  let lastLease = 1e6;
+  const supplyOf = (deliveries: Deliveries): Supply => ({
+    nowMs: scene.nowMs,
+    get unseenCount() {
+      return unseen.length;
     },
-    fail: (...leases: number[]) => settle({ failed: leases.map((lease) => ({ lease, error: 'bad' })) }).dueMs,
-    expire: (nowMs: number, mayGoOn = () => true) => deliveries.expire({ policy, nowMs }, mayGoOn),
+    takeIn() {
+      const next = unseen.shift() as Unseen;
+      const {
+        key = NO_KEY,
+        dueMs = 0,
+        isSentBack = false,
+        length = 9,
+        offset,
+      } = typeof next === 'number' ? { key: next } : next;
+      const row = deliveries.add(offset ?? deliveries.scalars.nextId, key, length, isSentBack);
+      deliveries.table.columns.mark[row] = dueMs;
+      return row;
+    },
+    keeps: () => true,
+    blockOf: (offset) => Math.floor(offset / 1000),
+    mayGoOn: () => true,
+    nextLease: () => ++lastLease,
+    onLease: () => undefined,
+  });
+  const instanceOf = (id: number): Instance => {
+    const { workers } = scene.deliveries;
+    if (!workers.instances.has(id)) {
+      workers.join({ id, caller: '', host: '', pid: id, sessionId: id });
+    }
+    return workers.instances.get(id) as Instance;
   };
+  const scene = {
+    deliveries: new Deliveries(1, lastLease),
+    nowMs: 1000,
+    isScarce: false,
+    unseen,
+    instanceOf,
+    circumstances,
+    settle: (report: Partial<WorkReport>) => scene.deliveries.settle({ ...none, ...report }, circumstances()),
+    /** Leaves a credit, without a hand-out. */
+    credit(id: number, credit: Partial<Credit> = {}): void {
+      const instance = instanceOf(id);
+      const given = {
+        concurrency: 10,
+        aheadCount: 0,
+        runLength: 1,
+        maxLength: 1e6,
+        leaseMs: LEASE_MS,
+        clockMs: 0,
+        ...credit,
+      };
+      const take = { ...given, received: instance.unreceived?.number ?? 0, isStopping: false };
+      scene.deliveries.workers.onTake(instance, take, id, scene.nowMs);
+      scene.deliveries.workers.review(instance);
+    },
+    handOut: () => handOut(scene.deliveries, supplyOf(scene.deliveries)),
+    /** Only this worker gets a lease. */
+    take(id = 1, credit: Partial<Credit> = {}) {
+      scene.deliveries.workers.open.clear();
+      scene.credit(id, credit);
+      scene.handOut();
+      scene.deliveries.workers.open.clear();
+      const { number: lease = 0, ids = [] } = instanceOf(id).unreceived ?? {};
+      const all = [...ids];
+      return {
+        lease,
+        ids: all,
+        done: (...some: number[]) => scene.settle({ done: [{ lease, ids: some.length > 0 ? some : all }] }),
+        giveBack: (...some: number[]) => scene.settle({ returned: [{ lease, ids: some.length > 0 ? some : all }] }),
+        fail: (each: number, facts: Partial<FailedMessage> = {}) =>
+          scene.settle({ failed: [{ lease, id: each, reason: 'failed', error: 'bad', next: null, ...facts }] }),
+        extend: (each: number, durationMs: number, isTrial = false) =>
+          scene.settle({ extended: [{ lease, id: each, durationMs, isTrial }] }).length === 0,
+      };
+    },
+    /** @returns when the next lease of the worker ends. */
+    pass(durationMs: number, id = 1): number {
+      scene.nowMs += durationMs;
+      return scene.deliveries.expire(instanceOf(id), circumstances());
+    },
+    /** Reason, deliveries and failures, and whether it is a suspect. */
+    factsOf(id: number): string {
+      const { table } = scene.deliveries;
+      const row = table.find(id);
+      const { deliveryCount, failureCount, flags } = table.columns;
+      const facts = `${scene.deliveries.reasonOf(row)} ${deliveryCount[row]} ${failureCount[row]}`;
+      return row < 0 ? 'ended' : `${facts}${flags[row] & IS_SUSPECT ? ' suspect' : ''}`;
+    },
+    errorOf: (id: number) => scene.deliveries.errorOf(scene.deliveries.table.find(id)),
+    waitOf: (id: number): number => scene.deliveries.table.columns.mark[scene.deliveries.table.find(id)] - scene.nowMs,
+    dying: () => [...scene.deliveries.dying.values()],
+    stored: () => [scene.deliveries.stored(), [...scene.deliveries.table.frozen()]] as const,
+    reload(): void {
+      const [stored, rows] = structuredClone(scene.stored());
+      scene.deliveries = new Deliveries(2, stored);
+      rows.forEach((row) => void scene.deliveries.table.load(row));
+    },
+  };
+  return scene;
 }
 
-it('only the oldest message of a key is ready, also while it waits for a retry', () => {
-  const { ready, take, settle, fail, expire } = start([KEY, KEY, NO_KEY, NO_KEY, KEY]);
-  expect(ready()).toEqual([0, 2, 3]);
-  const dueMs = fail(take().offset);
-  expect(ready()).toEqual([2, 3]);
-  expire(dueMs);
-  settle({ done: [take(), take(), take()].map(({ offset }) => offset) });
-  expect(ready()).toEqual([1]);
+const RUNS = { aheadCount: 100, runLength: 3 };
+
+describe('the order of a key', () => {
+  it('holds while its first message waits for a retry, and other keys go on', () => {
+    const { take, pass } = start([A, A, NO_KEY, NO_KEY, B, B]);
+    const first = take();
+    first.fail(0);
+    first.done(2, 3, 4);
+    expect([first.ids, take().ids, take().ids]).toEqual([[0, 2, 3, 4], [5], []]);
+    pass(100);
+    const retry = take();
+    retry.done();
+    expect([retry.ids, take().ids]).toEqual([[0], [1]]);
+  });
+
+  it('lets one worker hold a run, and no other worker anything of that key', () => {
+    const { take, factsOf } = start([A, B, A, A, A, B, A, A, A]);
+    const first = take(1, RUNS);
+    first.done(0, 1);
+    expect([first.ids, take(2, RUNS).ids]).toEqual([[0, 1, 2, 3, 5], []]);
+    first.fail(2, { next: 0 });
+    first.giveBack(3);
+    const retry = take(2, RUNS);
+    retry.done();
+    expect([retry.ids, factsOf(3), take(2, RUNS).ids]).toEqual([[2], 'undefined 0 0', [3, 4, 6]]);
+  });
+
+  it('makes a message come again that is reported before an earlier one is done', () => {
+    const { take, factsOf, deliveries } = start([A, A, A]);
+    const { lease, done, fail } = take(1, RUNS);
+    expect(range(4).map((id) => deliveries.isOpen(lease, id))).toEqual([true, false, false, false]);
+    done(1);
+    fail(2);
+    done(1);
+    expect(range(3).map(factsOf)).toEqual(['undefined 1 0', 'order 1 0', 'order 1 0']);
+  });
+
+  it('gets a delayed message when that is due, before newer ones', () => {
+    const { take, pass, unseen } = start([
+      { key: A, dueMs: 3000 },
+      { key: A, dueMs: 2000 },
+      A,
+      { key: B, dueMs: 1000 },
+    ]);
+    const first = take();
+    first.done();
+    pass(999);
+    expect([first.ids, take().ids]).toEqual([[2, 3], []]);
+    pass(1001);
+    unseen.push(A);
+    const second = take();
+    second.done();
+    expect([second.ids, take(1, RUNS).ids]).toEqual([[1], [0, 4]]);
+  });
 });
 
-it('the counts, the memory and the lowest offset follow messages and dead letters that were sent back', () => {
-  const { deliveries, take } = start([]);
-  const facts = () => [deliveries.count, deliveries.sentBackCount, deliveries.memoryLength, deliveries.lowestOffset];
-  const add = (offset: number, isSentBack: boolean, key = KEY) => {
-    deliveries.add({ isSentBack, offset, length: 9 }, key);
-    return facts();
-  };
-  const finish = () => {
-    deliveries.finish(take());
-    return facts();
-  };
-  expect(add(0, true, NO_KEY)).toEqual([1, 1, 384, NEVER]);
-  expect(finish()).toEqual([0, 0, 0, NEVER]);
-  expect(add(1, true)).toEqual([1, 1, 384, NEVER]);
-  expect(add(2, true)).toEqual([2, 2, 384 + 24, NEVER]);
-  expect(add(50, false)).toEqual([3, 2, 384 + 48, 50]);
-  expect(finish()).toEqual([2, 1, 384 + 24, 50]);
-  expect(finish()).toEqual([1, 0, 384, 50]);
-  expect(finish()).toEqual([0, 0, 0, NEVER]);
-  expect(add(51, false)).toEqual([1, 0, 384, 51]);
-});
-
-it('the wait doubles up to its limit, and the last failure makes a dead letter', () => {
-  const { deliveries, take, fail, expire, dying, ready } = start([KEY, KEY], { maxDeliveries: 5 });
-  for (const waitMs of [100, 200, 400, 500]) {
-    const dueMs = NOW_MS + waitMs;
-    expect([fail(take().offset), expire(dueMs - 1), ready(), expire(dueMs)]).toEqual([dueMs, dueMs, [], NEVER]);
-  }
-  const last = take();
-  expect([fail(last.offset), dying(), ready(), deliveries.memoryLength]).toEqual([NEVER, ['0: bad'], [], 384 + 24 + 6]);
-  expect(new Deliveries(deliveries.rows()).held().rows()).toEqual([{ ...last, isReady: false, behind: [] }]);
-  deliveries.finish(last);
-  expect([dying(), ready(), deliveries.memoryLength]).toEqual([[], [1], 384]);
-});
-
-it('a failed message without a backoff is ready at once', () => {
-  const { take, fail, ready } = start([KEY, KEY], { backoffMs: 0 });
-  expect([fail(take().offset), ready()]).toEqual([NEVER, [0]]);
-});
-
-it.each([
-  [100, 10_000],
-  [20_000, 20_000],
-])(
-  'a message that can not become a dead letter comes again, with a backoff of %i ms after %i ms',
-  (backoffMs, waitMs) => {
-    const { take, fail, spare, dying, ready, expire } = start([KEY, KEY], {
-      maxDeliveries: 1,
-      backoffMs,
-      maxBackoffMs: 1e6,
+describe('a failure', () => {
+  const waitsOf = (policy: Partial<RetryPolicy>, count: number): number[][] => {
+    const { take, waitOf, pass } = start(Array(100).fill(NO_KEY), { maxDeliveries: 99, ...policy });
+    return range(count).map(() => {
+      const { ids, fail } = take(1, { concurrency: 200 });
+      ids.forEach((id) => void fail(id));
+      const waits = ids.map(waitOf);
+      pass(Math.max(...waits));
+      return waits;
     });
-    const delivery = take();
-    fail(delivery.offset);
-    expect([spare(delivery), dying(), ready(), delivery.error]).toEqual([NOW_MS + waitMs, [], [], null]);
-    expect([expire(NOW_MS + waitMs), ready()]).toEqual([NEVER, [0]]);
-  },
-);
-
-it('a message that is returned has not been delivered, and a later report about it is ignored', () => {
-  const { deliveries, take, settle, fail } = start([KEY]);
-  const before = deliveries.rows();
-  expect([take().count, deliveries.isHeld]).toEqual([1, true]);
-  settle({ returned: [0] });
-  const late = settle({ done: [0], returned: [0], extended: [{ lease: 0, durationMs: 1 }] });
-  expect([late, fail(0)]).toEqual([{ lost: [0], dueMs: NEVER }, NEVER]);
-  expect([deliveries.rows(), deliveries.isHeld]).toEqual([before, false]);
-});
-
-it('an extension never shortens a deadline', () => {
-  const { take, settle, expire } = start([KEY]);
-  take(5000);
-  const extend = (durationMs: number) => [settle({ extended: [{ lease: 0, durationMs }] }).lost, expire(NOW_MS)];
-  expect(extend(1)).toEqual([[], 5000]);
-  expect(extend(9000)).toEqual([[], NOW_MS + 9000]);
-});
-
-it('deadlines end the earliest first, as far as the work allows', () => {
-  const { take, expire, dying } = start([1, 2, 3, 4], { maxDeliveries: 1 });
-  [30, 20, 10, 40].forEach((deadlineMs) => void take(deadlineMs));
-  expect(expire(50, () => dying().length < 2)).toBe(30);
-  expect(dying()).toEqual(['2: the deadline has passed', '1: the deadline has passed']);
-});
-
-it('a snapshot keeps each state and does not follow later changes, and a reset keeps what workers hold', () => {
-  const { deliveries, take, fail } = start([KEY, 8, NO_KEY, KEY]);
-  take(5000);
-  fail(take().offset);
-  const common = {
-    isSentBack: false,
-    length: 9,
-    error: null,
-    count: 1,
-    lease: null,
-    holder: null,
-    isReady: false,
-    behind: [],
   };
-  const held = { ...common, offset: 0, keyHash: KEY, lease: 0, holder: 'ann', dueMs: 5000 };
-  const rows = deliveries.rows();
-  deliveries.add({ isSentBack: false, offset: 4, length: 9 }, KEY);
-  expect(rows).toEqual([
-    { ...common, offset: 2, keyHash: NO_KEY, count: 0, dueMs: 0, isReady: true },
-    { ...held, behind: [3, 9] },
-    { ...common, offset: 1, keyHash: 8, dueMs: NOW_MS + 100 },
+
+  it.each<[string, Partial<RetryPolicy>, number[][]]>([
+    [
+      'doubles up to its limit',
+      { backoffMs: 1000, maxBackoffMs: 3000 },
+      [
+        [1000, 1250],
+        [2000, 2500],
+        [2400, 3000],
+      ],
+    ],
+    [
+      'has defaults',
+      { backoffMs: null, maxBackoffMs: null },
+      [...range(8).map((n) => [1000 * 2 ** n, 1250 * 2 ** n]), [240_000, 300_000]],
+    ],
+    [
+      'is not cut by a default',
+      { backoffMs: 1e6, maxBackoffMs: null },
+      [...range(4).map((n) => [1e6 * 2 ** n, 1.25e6 * 2 ** n]), [12.8e6, 16e6]],
+    ],
+    ['obeys a limit below the default', { backoffMs: null, maxBackoffMs: 100 }, [[100, 100]]],
+    ['can be none', { backoffMs: 0 }, [[0, 0]]],
+  ])('causes a wait with jitter that %s', (_, policy, ranges) => {
+    for (const [index, waits] of waitsOf(policy, ranges.length).entries()) {
+      const [low, high] = ranges[index] as [number, number];
+      const tenths = [Math.min(...waits) - low, high - Math.max(...waits)].map(
+        (gap) => gap >= 0 && gap <= (high - low) / 10,
+      );
+      expect([index, ...tenths]).toEqual([index, true, true]);
+    }
+  });
+
+  it('makes a dead letter the fifth time, or at once if the handler says so', () => {
+    const { take, pass, dying, factsOf, deliveries } = start([A, { key: B, isSentBack: true, offset: 50, length: 11 }]);
+    const first = take();
+    first.fail(1, { next: 'never', error: 'no\ud800' });
+    first.fail(0);
+    for (const _ of range(4)) {
+      expect(dying()).toHaveLength(1);
+      pass(100);
+      take().fail(0, { reason: 'deadline' });
+    }
+    expect(dying()).toEqual([
+      { id: 1, isSentBack: true, offset: 50, length: 11, deliveryCount: 1, reason: 'failed', error: 'no?' },
+      { id: 0, isSentBack: false, offset: 0, length: 9, deliveryCount: 5, reason: 'deadline', error: 'bad' },
+    ]);
+    first.done();
+    expect([dying(), factsOf(0), deliveries.memoryLength, deliveries.scalars.sentBackCount]).toEqual([
+      [],
+      'ended',
+      768,
+      0,
+    ]);
+  });
+
+  it('waits as long as the handler has chosen, and keeps its error meanwhile', () => {
+    const { take, waitOf, factsOf, errorOf, deliveries } = start([A, B]);
+    const { fail, done } = take();
+    fail(0, { next: 1e9 });
+    fail(1, { error: 'bad' });
+    expect([waitOf(0), factsOf(0), errorOf(0), deliveries.memoryLength]).toEqual([
+      1e9,
+      'failed 1 1',
+      'bad',
+      768 + 2 * 68 + 70,
+    ]);
+    done(0);
+    expect(errorOf(1)).toBe('bad');
+  });
+
+  it('keeps no new texts while memory is scarce, and only so many otherwise', () => {
+    const scene = start(Array(300).fill(NO_KEY));
+    const { fail, done } = scene.take(1, { concurrency: 300 });
+    range(256).forEach((id) => void fail(id, { error: `e${id}` }));
+    done(3);
+    fail(256, { error: 'new' });
+    done(4);
+    scene.isScarce = true;
+    fail(257, { error: 'newer' });
+    fail(258, { error: 'e0' });
+    fail(259, { error: 'x'.repeat(999), next: 'never' });
+    expect(range(5, 254).map(scene.errorOf)).toEqual(['e254', undefined, 'new', undefined, 'e0']);
+    expect(scene.dying()[0]?.error).toHaveLength(200);
+  });
+
+  it('is not charged if the cluster has refused the publishes', () => {
+    const { take, waitOf, factsOf, errorOf } = start([A], { maxDeliveries: 1 });
+    take().fail(0, { reason: 'refused' });
+    expect([factsOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
+  });
+
+  it.each([
+    [100, 10_000],
+    [20_000, 20_000],
+  ])('without room for its letter comes again, with a back-off of %i ms after %i ms', (backoffMs, waitMs) => {
+    const scene = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
+    scene.take().fail(0);
+    scene.dying().forEach((each) => void scene.deliveries.keep(each, scene.circumstances()));
+    expect([scene.dying(), scene.factsOf(0), scene.errorOf(0), scene.waitOf(0)]).toEqual([
+      [],
+      'kept 1 1',
+      'bad',
+      waitMs,
+    ]);
+  });
+});
+
+describe('a lease', () => {
+  it('is renewed by each take, and an extension keeps only its own message', () => {
+    const { take, pass, credit, factsOf, instanceOf } = start([A, B, 9]);
+    const { extend } = take();
+    pass(4000);
+    credit(1);
+    expect([extend(0, 20_000), extend(0, 1), extend(2, 9000), pass(4999), instanceOf(1).takenMs]).toEqual([
+      true,
+      true,
+      true,
+      10_000,
+      5000,
+    ]);
+    expect([pass(1), extend(1, 1), instanceOf(1).takenMs]).toEqual([14_000, false, null]);
+    expect(range(3).map(factsOf)).toEqual(['undefined 1 0', 'lost 1 0 suspect', 'undefined 1 0']);
+    expect([pass(4000), pass(11_000), pass(0)]).toEqual([25_000, NEVER, NEVER]);
+  });
+
+  it('begins when it is granted, by the clock of its worker', () => {
+    const { credit, pass, unseen, handOut, instanceOf } = start([]);
+    credit(1, { clockMs: 50 });
+    expect(pass(1)).toBe(NEVER);
+    pass(60_000);
+    unseen.push(A);
+    handOut();
+    expect([instanceOf(1).unreceived?.startMs, pass(1)]).toEqual([60_050, 66_001]);
+  });
+
+  it('outlives the session of its worker, unlike the credit', () => {
+    const { take, credit, deliveries, pass } = start([A]);
+    take();
+    [1, 2, 3].forEach((id) => void credit(id));
+    [1, 2].forEach((id) => void deliveries.workers.onSessionClose(id));
+    const { instances, open } = deliveries.workers;
+    expect([[...instances.keys()], open.size, deliveries.workers.heldCount]).toEqual([[1, 3], 1, 1]);
+    pass(LEASE_MS);
+    expect([...instances.keys()]).toEqual([3]);
+  });
+
+  it('ends at once with the eviction of its worker', () => {
+    const { take, deliveries, instanceOf, circumstances, factsOf } = start([A]);
+    take().extend(0, 1e9);
+    deliveries.evict(instanceOf(1), circumstances());
+    expect([factsOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 suspect', 68]);
+  });
+
+  it('forgets the ids that it no longer holds', () => {
+    const { take, instanceOf } = start(Array(8).fill(NO_KEY));
+    const { done, fail, giveBack } = take();
+    const idsAfter = (_: unknown) => [...(instanceOf(1).unreceived?.ids ?? [])];
+    expect([idsAfter(done(0, 1, 2, 3)), idsAfter(fail(4)), idsAfter(giveBack(5, 6))]).toEqual([
+      range(8),
+      [5, 6, 7],
+      [7],
+    ]);
+  });
+});
+
+describe('a worker that is lost', () => {
+  it('costs no message a failure, except a suspect that it has announced', () => {
+    const { take, pass, factsOf, dying, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
+    expect(take().extend(0, 1, true)).toBe(false);
+    for (const count of [1, 2]) {
+      pass(LEASE_MS);
+      const trial = take();
+      expect([trial.ids, take().ids, trial.extend(0, 1, true)]).toEqual([[0], [], true]);
+      pass(LEASE_MS);
+      expect([factsOf(0), count === 2 || waitOf(0)]).toEqual([
+        `lost ${count + 1} ${count} suspect`,
+        count === 2 || 100,
+      ]);
+      for (const id of count === 1 ? [1, 2] : []) {
+        const other = take(2);
+        other.done();
+        expect(other.ids).toEqual([id]);
+      }
+    }
+    expect(dying()).toMatchObject([{ id: 0, reason: 'lost', error: expect.stringContaining('crashed') }]);
+  });
+
+  it('makes suspects of those that it may have run, and of the others the second time', () => {
+    const { take, pass, factsOf } = start([A, A, B, 9]);
+    take(1, { ...RUNS, concurrency: 2 });
+    pass(LEASE_MS);
+    expect(range(4).map(factsOf)).toEqual(['lost 1 0 suspect', 'lost 1 0', 'lost 1 0 suspect', 'lost 1 0']);
+    take(2, { concurrency: 1 }).done();
+    take(3, { concurrency: 1 }).done();
+    expect(take(1, { ...RUNS, concurrency: 1 }).ids).toEqual([1, 3]);
+    pass(LEASE_MS);
+    expect([1, 3].map(factsOf)).toEqual(['lost 2 0 suspect', 'lost 2 0 suspect']);
+  });
+
+  it('can still report, as long as no other worker has got the message', () => {
+    const { take, pass, factsOf } = start(Array(6).fill(NO_KEY));
+    const late = take();
+    pass(LEASE_MS);
+    const other = take(2, { concurrency: 1 });
+    for (const id of [0, 3]) {
+      late.giveBack(id);
+      late.fail(id + 1);
+    }
+    late.fail(2, { reason: 'lost' });
+    late.done(5);
+    expect([other.ids, ...range(6).map(factsOf)]).toEqual([
+      [0],
+      ...['lost 2 0 suspect', 'failed 1 1', 'lost 1 0 suspect', 'undefined 0 0', 'failed 1 1', 'ended'],
+    ]);
+    other.giveBack();
+    expect(factsOf(0)).toBe('lost 1 0 suspect');
+  });
+
+  it('may say so itself, and a suspect that fails in the usual way is none any more', () => {
+    const { take, factsOf } = start([A]);
+    take().fail(0, { reason: 'lost' });
+    expect(factsOf(0)).toBe('lost 1 0 suspect');
+    const first = take();
+    first.extend(0, 1, true);
+    first.giveBack();
+    take().fail(0, { reason: 'lost' });
+    take().fail(0);
+    expect(factsOf(0)).toBe('failed 3 1');
+  });
+});
+
+describe('finished work', () => {
+  it.each(['done', 'giveBack', 'fail', 'pass'] as const)('counts late, whatever the next worker does: %s', (kind) => {
+    const scene = start([A, A, A, A], { maxDeliveries: 1 });
+    const late = scene.take(1, RUNS);
+    scene.pass(LEASE_MS);
+    const other = scene.take(2, RUNS);
+    late.done();
+    expect([other.ids, other.extend(0, 1, true), scene.deliveries.isOpen(other.lease, 0), scene.take(3).ids]).toEqual([
+      [0],
+      false,
+      false,
+      [],
+    ]);
+    kind === 'pass' ? scene.pass(LEASE_MS, 2) : other[kind](0);
+    expect([scene.dying(), scene.take(3).ids, scene.deliveries.table.count]).toEqual([[], [3], 1]);
+  });
+
+  it('of an earlier consumer with the same name is ignored', () => {
+    const { take, settle, deliveries, factsOf } = start([A]);
+    take().giveBack();
+    settle({ done: [{ lease: 1e6 - 1, ids: [0] }], returned: [{ lease: 0, ids: [0] }] });
+    expect([factsOf(0), deliveries.isOpen(1e6 - 1, 0), deliveries.isOpen(1e6, 0)]).toEqual([
+      'undefined 0 0',
+      false,
+      true,
+    ]);
+    settle({ done: [{ lease: 1e6, ids: [0, 9] }] });
+    expect(factsOf(0)).toBe('ended');
+  });
+});
+
+describe('a hand-out', () => {
+  it('shares a few messages among the idle workers, and gives each one lease for its credit', () => {
+    const { credit, handOut, instanceOf, unseen } = start(Array(5).fill(NO_KEY));
+    [3, 1, 2].forEach((id) => void credit(id));
+    handOut();
+    unseen.push(A);
+    handOut();
+    expect([[3, 1, 2].map((id) => instanceOf(id).unreceived?.ids), unseen]).toEqual([[[0, 1], [2, 3], [4]], [A]]);
+  });
+
+  it('leaves half of a worker to new messages, and lets a single place take turns', () => {
+    const { take, unseen, deliveries, instanceOf, nowMs } = start(Array(20).fill(NO_KEY));
+    const first = take(1, { concurrency: 20 });
+    first.ids.forEach((id) => void first.fail(id, { next: 0 }));
+    expect([take(1, { aheadCount: 50 }).ids, hasDue(deliveries, instanceOf(1), nowMs)]).toEqual([range(5), false]);
+    unseen.push(NO_KEY, NO_KEY);
+    const turns = range(4).flatMap(() => {
+      const { ids, done } = take(2, { concurrency: 1 });
+      done();
+      return ids;
+    });
+    expect(turns).toEqual([5, 20, 6, 21]);
+  });
+
+  it('bounds the bytes and the blocks of a lease, but gives any message alone', () => {
+    const scattered = range(60).map((index) => ({ offset: 1000 * index + 1000 }));
+    const { take } = start([{ length: 5000 }, { length: 468 }, { length: 468 }, {}, ...scattered]);
+    const counts = [1000, 1000, 1e6].map((maxLength) => take(1, { maxLength, concurrency: 100 }).ids.length);
+    expect(counts).toEqual([1, 2, 48]);
+  });
+});
+
+it('retention ends the messages that wait, in steps, and frees their keys', () => {
+  const scene = start([{ isSentBack: true, offset: 0 }, A, A, { dueMs: 1e9 }, B, B, A]);
+  const { deliveries, take, factsOf, nowMs } = scene;
+  const first = take();
+  first.fail(0);
+  first.fail(1);
+  expect([deliveries.lowestOffset, deliveries.sweep(6, nowMs, () => false), factsOf(1)]).toEqual([
+    1,
+    false,
+    'failed 1 1',
   ]);
-  expect([new Deliveries(rows).rows(), deliveries.held().rows()]).toStrictEqual([rows, [held]]);
+  expect([deliveries.sweep(6, nowMs, () => true), deliveries.sweep(6, nowMs, () => false)]).toEqual([true, true]);
+  expect(deliveries.scalars).toMatchObject({ expiredCount: 3, untold: { count: 3, firstOffset: 1 } });
+  expect([deliveries.lowestOffset, take().ids]).toEqual([4, [6]]);
 });
 
-it('a broken invariant throws', () => {
-  const { deliveries, take } = start([KEY]);
-  const delivery = take();
-  expect(() => new Deliveries([...deliveries.rows(), ...deliveries.rows()])).toThrow('two deliveries');
-  expect(() => deliveries.hold(delivery, 1, 1, 'ann')).toThrow('only a ready message');
-  deliveries.finish(delivery);
-  expect(() => deliveries.finish(delivery)).toThrow('neither ready, held, delayed nor dying');
+it('a reset keeps only what is held or dying, which then does not come again', () => {
+  const scene = start([A, A, { key: B, isSentBack: true }, 9, 10, { isSentBack: true }]);
+  const { deliveries, take, factsOf, unseen } = scene;
+  const first = take(1, RUNS);
+  first.fail(3);
+  first.fail(4, { next: 'never' });
+  first.fail(5);
+  deliveries.reset();
+  expect([deliveries.table.count, deliveries.scalars.sentBackCount, factsOf(3)]).toEqual([4, 1, 'ended']);
+  first.giveBack(1);
+  first.fail(0);
+  first.done(2, 4);
+  expect([deliveries.memoryLength, deliveries.lowestOffset]).toEqual([768, NEVER]);
+  deliveries.scalars.isReset = false;
+  unseen.push({ offset: 4 }, { offset: 5 }, { isSentBack: true });
+  expect(take().ids.map(factsOf)).toEqual(['reset 1 0', 'undefined 1 0', 'sentBack 1 0']);
 });
 
-it('only the messages of the removed caller are taken back', () => {
-  const { deliveries, ready, take } = start([NO_KEY, NO_KEY]);
-  take(5000, 'ann');
-  take(5000, 'eve');
-  deliveries.takeBackFrom('eve');
-  expect(ready()).toEqual([1]);
+it('whatever workers report, a key has one holder, each message ends in its order, and a snapshot changes nothing', () => {
+  const kinds = ['add', 'add', 'take', 'take', 'done', 'done', 'fail', 'giveBack', 'try', 'pass', 'load'] as const;
+  const actions = fc.array(fc.tuple(fc.constantFrom(...kinds), fc.nat(), fc.nat()), { maxLength: 150, size: 'max' });
+  const play = (steps: readonly (readonly [(typeof kinds)[number], number, number])[], loads: boolean) => {
+    const scene = start([], { maxDeliveries: 3 });
+    const leases: ReturnType<typeof scene.take>[] = [];
+    const keys: number[] = [];
+    for (const [kind, first, second] of steps) {
+      const lease = leases.at(-1 - (first % 4));
+      const id = lease?.ids[second % 2 === 0 ? 0 : second % lease.ids.length] ?? 0;
+      if (kind === 'add') {
+        keys.push(...range(1 + (second % 20)).map((index) => (first + index) % 5));
+        scene.unseen.push(...keys.slice(scene.deliveries.scalars.nextId + scene.unseen.length));
+      } else if (kind === 'take') {
+        leases.push(scene.take(first % 3, second % 2 === 0 ? RUNS : {}));
+      } else if (kind === 'pass') {
+        scene.pass(second % 4000, first % 3);
+        scene.dying().forEach((each) => void scene.deliveries.end(scene.deliveries.table.find(each.id), scene.nowMs));
+      } else if (kind === 'load') {
+        loads && scene.reload();
+      } else if (kind === 'try') {
+        lease?.extend(id, 1, true);
+      } else {
+        kind === 'done' && second % 3 === 0 ? lease?.done() : lease?.[kind](id);
+      }
+      const { workers, table } = scene.deliveries;
+      const open = range(scene.deliveries.scalars.nextId).filter((each) => table.find(each) >= 0);
+      table.shrink();
+      for (const key of range(4, 1)) {
+        const ofKey = range(scene.deliveries.scalars.nextId).filter((each) => keys[each] === key);
+        const waiting = ofKey.filter((each) => open.includes(each));
+        // A worker that has failed at a message does not begin its followers, but may not have returned them yet.
+        const holders = [...workers.leases.values()].filter((each) =>
+          scene.deliveries.idsOf(each).includes(waiting[0] as number),
+        );
+        expect([holders.length <= 1, waiting]).toEqual([true, ofKey.slice(ofKey.length - waiting.length)]);
+      }
+      expect(scene.deliveries.lowestOffset).toBe(open[0] ?? NEVER);
+    }
+    const stored = scene.stored();
+    range(3).forEach((worker) => void scene.pass(LEASE_MS, worker));
+    for (let left = keys.length + 2; left > 0 && scene.deliveries.table.count + scene.unseen.length > 0; left--) {
+      scene.dying().forEach((each) => void scene.deliveries.end(scene.deliveries.table.find(each.id), scene.nowMs));
+      scene.nowMs += 100;
+      scene.take().done();
+    }
+    expect(scene.deliveries.memoryLength).toBe(3 * 768);
+    return stored;
+  };
+  fc.assert(
+    fc.property(actions, (steps) => expect(play(steps, true)).toEqual(play(steps, false))),
+    { numRuns: 15, seed: 1 },
+  );
 });

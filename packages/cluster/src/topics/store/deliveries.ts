@@ -1,26 +1,78 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of a shared consumer that have been looked at, but are not done. These are pure rules: they know offsets
- * and hashes of keys, and no bytes. See ADR 240.
+ * What becomes of the messages of a shared consumer. These are pure rules: they know offsets and hashes of keys, and no
+ * bytes. `hand-out.ts` decides which worker gets which. See ADR 268 and ADR 269.
  *
  * ```text
- *  behind its key ──▶ ready ──▶ held ──▶ done
- *                       ▲        │ failed, or its deadline has passed
- *                       └─ delayed ◀─┴──▶ dying, after the last delivery ──▶ dead
+ *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done
+ *                                            │  ▲
+ *                        it has failed, or   ▼  │ when it is due
+ *                      its worker is lost   RETRY, SUSPECT ──▶ DYING, after the last failure ──▶ dead letter
  * ```
  *
- * Of the messages with one key, only the oldest is past the first state. So no two workers hold the same key.
+ * 1. Of the messages of one key, only the first is given out, or a run that begins with it.
+ * 2. A message that is done is done, whoever says so and however late. Only the messages before it must be done too.
+ * 3. A message is charged only for a failure of its own. A worker that is lost makes its messages suspects.
+ * 4. Whatever makes a message come again leaves a reason in its row.
+ *
+ * The `mark` of a row is its due time while it waits, and the number of its lease while it is held. After its worker
+ * was lost, it is that number with a minus sign: so it is due, and a late report can still be matched to it.
  */
 
-import { assert, fail } from '@aeron/core/internal';
-import { NO_KEY, type RetryPolicy, type Settlement } from '@aeron/services/internal';
+import { fail, mix } from '@aeron/core/internal';
+import {
+  type ExtendedMessage,
+  type FailedMessage,
+  REPEAT_REASONS,
+  type RepeatReason,
+  type RetryPolicy,
+  type TakeResult,
+  type WorkReport,
+} from '@aeron/services/internal';
+import {
+  BEHIND,
+  DELAYED,
+  DYING,
+  ENDED,
+  ErrorTexts,
+  HELD,
+  lengthOfText,
+  MessageTable,
+  NONE,
+  READY,
+  RETRY,
+  ROW_LENGTH,
+  SUSPECT,
+} from './message-table.ts';
+import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
+import { type Instance, type Lease, Workers } from './workers.ts';
 
-/** What the heap needs for a delivery with the entry of its key, and for a message behind it. */
-const DELIVERY_LENGTH = 384;
-const BEHIND_LENGTH = 24;
+/** The flags of a row. Snapshots have these numbers. */
+export const IS_SENT_BACK = 1;
+/** No message of its key is before it. */
+const IS_FIRST = 2;
+/** All messages of its key that are before it are done. */
+const IS_NEXT = 4;
+/** It is done, but another worker still holds it or an earlier message of its key. */
+export const IS_DONE = 8;
+export const IS_SUSPECT = 16;
+/** Its worker has said that it runs this suspect now. */
+const IS_ON_TRIAL = 32;
+
+/** A message whose publishes were refused has not failed, so the options of the consumer do not apply. */
+const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 /** The least wait of a message that can't become a dead letter now. */
-const SPARED_WAIT_MS = 10_000;
-const DEADLINE_ERROR = 'the deadline has passed';
+const KEPT_WAIT_MS = 10_000;
+/** What is kept of the error of a dying message while memory is scarce. */
+const SHORT_ERROR_LENGTH = 200;
+const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
+
+export interface Circumstances {
+  readonly policy: RetryPolicy;
+  readonly nowMs: number;
+  /** Whether the owner's share of memory is used up. */
+  readonly isScarce: boolean;
+}
 
 /** Where a message is stored. */
 export interface MessagePlace {
@@ -31,299 +83,519 @@ export interface MessagePlace {
   readonly length: number;
 }
 
-export interface Delivery extends MessagePlace {
-  readonly keyHash: number;
-  /** How often a worker has got it. */
-  count: number;
-  /** Names this delivery while a worker holds it; otherwise null. */
-  lease: number | null;
-  /** The caller of the worker that holds it; otherwise null. */
-  holder: string | null;
-  /** The deadline while it is held, and the end of the wait while it is delayed. */
-  dueMs: number;
-  /** The error for its dead letter while it is dying; otherwise null. */
-  error: string | null;
+/** A message that waits for the leader to read it for its dead letter. */
+export interface Dying extends MessagePlace {
+  readonly id: number;
+  readonly deliveryCount: number;
+  readonly reason: RepeatReason;
+  readonly error: string;
 }
 
-/**
- * A key can have many messages behind it, so each is only two numbers: its offset and its length. The length of a dead
- * letter that was sent back is negative.
- */
-type Behind = number[];
-
-/** A delivery in a snapshot, with the messages behind it. */
-export interface DeliveryRow extends Readonly<Delivery> {
-  readonly isReady: boolean;
-  readonly behind: Readonly<Behind>;
-}
-
-export interface FailureRules {
-  readonly policy: RetryPolicy;
-  readonly nowMs: number;
-}
-
-function placeAt(behind: Readonly<Behind>, at: number): MessagePlace {
-  const length = behind[at + 1] as number;
-  return { isSentBack: length < 0, offset: behind[at] as number, length: Math.abs(length) };
-}
+export type StoredDeliveries = ReturnType<Deliveries['stored']>;
 
 export class Deliveries {
-  /** Oldest first. */
-  readonly ready = new Set<Delivery>();
-  /** Those that wait for the leader to read them for their dead letters, oldest first. */
-  readonly dying = new Set<Delivery>();
-  /** All messages that are not done. */
-  count = 0;
-  /** Those that are dead letters which were sent back. */
-  sentBackCount = 0;
-  /** An estimate of the heap that they take. It is the same on all members. */
-  memoryLength = 0;
-  /** By lease. */
-  readonly #held = new Map<number, Delivery>();
-  readonly #delayed = new Set<Delivery>();
-  /** Each key that has a delivery, and the messages behind that. */
-  readonly #behind = new Map<number, Behind>();
-  /** Undefined when it has to be searched. Each publish to a full topic asks for it. */
-  #lowestOffset: number | undefined;
+  table: MessageTable;
+  readonly workers: Workers;
+  /** By id, oldest first. */
+  readonly dying = new Map<number, Dying>();
+  readonly scalars: {
+    /** An earlier lease was given out by another consumer of this name, for other ids. */
+    readonly firstLease: number;
+    nextId: number;
+    /** It has taken in a message before this offset only if it was reset. */
+    seenOffset: number;
+    /** The messages before this id have been checked against retention, and all that are before that offset. */
+    sweptId: number;
+    sweptOffset: number;
+    sentBackCount: number;
+    expiredCount: number;
+    /** The expired messages of which no worker has been told. */
+    untold: TakeResult['expired'];
+    /** After a reset, it hands out nothing until the workers have ended what they hold. */
+    isReset: boolean;
+  };
+  #errors: ErrorTexts;
+  #dyingLength = 0;
+  readonly #seed: number;
 
-  constructor(rows: readonly DeliveryRow[] = []) {
-    for (const row of rows) {
-      const delivery = this.add(row, row.keyHash) ?? fail(`a key has two deliveries: offset=${row.offset}`);
-      if (row.lease !== null) {
-        this.hold(delivery, row.lease, row.dueMs, row.holder);
-      } else if (row.error !== null) {
-        this.#condemn(delivery, row.error);
-      } else if (!row.isReady) {
-        this.#delay(delivery, row.dueMs);
-      }
-      delivery.count = row.count;
-      for (let at = 0; at < row.behind.length; at += 2) {
-        this.add(placeAt(row.behind, at), row.keyHash);
-      }
-    }
+  /** @param from the next lease of a new consumer, or a snapshot, whose rows `table.load` must get next. */
+  constructor(seed: number, from: number | StoredDeliveries) {
+    const stored = typeof from === 'number' ? undefined : from;
+    this.#seed = seed;
+    this.scalars =
+      typeof from !== 'number'
+        ? from.scalars
+        : {
+            firstLease: from,
+            nextId: 0,
+            seenOffset: 0,
+            sweptId: 0,
+            sweptOffset: 0,
+            sentBackCount: 0,
+            expiredCount: 0,
+            untold: null,
+            isReset: false,
+          };
+    this.table = new MessageTable(seed, stored?.count);
+    this.workers = new Workers(stored?.workers);
+    this.#errors = new ErrorTexts(stored?.errors);
+    stored?.dying.forEach((each) => void this.#addDying(each));
   }
 
-  get isHeld(): boolean {
-    return this.#held.size > 0;
+  /** All that a snapshot needs besides the rows. */
+  stored(): {
+    scalars: Deliveries['scalars'];
+    count: number;
+    workers: ReturnType<Workers['stored']>;
+    errors: ReturnType<ErrorTexts['stored']>;
+    dying: Dying[];
+  } {
+    return {
+      scalars: { ...this.scalars },
+      count: this.table.count,
+      workers: this.workers.stored((lease) => this.idsOf(lease)),
+      errors: this.#errors.stored(),
+      dying: [...this.dying.values()],
+    };
+  }
+
+  /** An estimate that is the same on all members. */
+  get memoryLength(): number {
+    return ROW_LENGTH * this.table.count + this.workers.memoryLength + this.#errors.memoryLength + this.#dyingLength;
   }
 
   /** The lowest offset among the messages of the topic itself; Infinity if there is none. */
   get lowestOffset(): number {
-    this.#lowestOffset ??= this.#all().reduce((lowest, { isSentBack, offset, keyHash }) => {
-      const first = isSentBack
-        ? this.#behind.get(keyHash)?.find((_, at, behind) => at % 2 === 0 && !placeAt(behind, at).isSentBack)
-        : offset;
-      return Math.min(lowest, first ?? lowest);
-    }, Number.POSITIVE_INFINITY);
-    return this.#lowestOffset;
+    const { table } = this;
+    const { state, flags, offset } = table.columns;
+    while (table.oldest < table.end && (state[table.oldest] === ENDED || flags[table.oldest] & IS_SENT_BACK)) {
+      table.oldest++;
+    }
+    return table.oldest < table.end ? offset[table.oldest] : Number.POSITIVE_INFINITY;
   }
 
-  rows(): DeliveryRow[] {
-    return this.#all().map((delivery) => {
-      const behind = this.#behind.get(delivery.keyHash)?.slice() ?? [];
-      return { ...delivery, isReady: this.ready.has(delivery), behind };
-    });
+  /** The last error of a waiting message, if there was room for it. */
+  errorOf(row: number): string | undefined {
+    return this.#errors.textOf(this.table.columns.error[row]);
   }
 
-  /** Only the messages that workers hold and the dying ones, without those behind them. */
-  held(): Deliveries {
-    return new Deliveries(
-      [...this.#held.values(), ...this.dying].map((each) => ({ ...each, isReady: false, behind: [] })),
+  /** Why the message of a row comes again, or has come again if it is held. */
+  reasonOf(row: number): RepeatReason | undefined {
+    const { mark, reason } = this.table.columns;
+    return mark[row] < 0 ? 'lost' : REPEAT_REASONS[reason[row] - 1];
+  }
+
+  /** The messages that a lease still holds. */
+  idsOf({ ids, number }: Lease): number[] {
+    return ids.filter((id) => this.#isHeld(this.table.find(id), number));
+  }
+
+  /** Takes in the next message. The caller goes on with `delay`, or with `lineUp`. @returns its row. */
+  add(offset: number, key: number, length: number, isSentBack: boolean): number {
+    const { scalars } = this;
+    const row = this.table.append(scalars.nextId++, offset, key, length);
+    if (isSentBack) {
+      scalars.sentBackCount++;
+      this.table.columns.flags[row] = IS_SENT_BACK;
+      this.#setReason(row, 'sentBack');
+    } else if (offset < scalars.seenOffset) {
+      this.#setReason(row, 'reset');
+    } else {
+      scalars.seenOffset = offset + 1;
+    }
+    return row;
+  }
+
+  delay(row: number, dueMs: number): void {
+    this.table.columns.mark[row] = dueMs;
+    this.table.columns.state[row] = DELAYED;
+    this.table.ready.push(row);
+  }
+
+  /** A message gets its place in its key. The caller goes on with `hold` or `put`. @returns the row before it. */
+  lineUp(row: number): number {
+    const before = this.table.lineUp(row);
+    if (before === NONE) {
+      this.table.columns.flags[row] |= IS_FIRST | IS_NEXT;
+    }
+    return before;
+  }
+
+  hold(row: number, lease: Lease): void {
+    const { mark, state, deliveryCount } = this.table.columns;
+    if (state[row] !== BEHIND) {
+      this.takeOut(row);
+    }
+    if (mark[row] < 0) {
+      this.#setReason(row, 'lost');
+    }
+    mark[row] = lease.number;
+    state[row] = HELD;
+    deliveryCount[row]++;
+    this.#countRetry(row, lease.instance, 1);
+  }
+
+  /** Ends the present state of a row, whichever that is. */
+  takeOut(row: number): void {
+    const { id, mark, state } = this.table.columns;
+    if (state[row] === HELD) {
+      const lease = this.workers.leases.get(mark[row]) ?? fail('a message is held without a lease');
+      this.#countRetry(row, lease.instance, -1);
+      this.workers.release(lease, id[row]);
+    } else if (state[row] === DYING) {
+      this.#dyingLength -= lengthOfText(this.dying.get(id[row])?.error ?? '');
+      this.dying.delete(id[row]);
+    } else {
+      this.table.queueOf(row)?.remove(row);
+    }
+    state[row] = BEHIND;
+  }
+
+  /** Lets a row that has been taken out wait until it is first in its key, and until the mark. */
+  put(row: number, dueMark: number, nowMs: number): void {
+    const { mark, state, flags, failureCount } = this.table.columns;
+    mark[row] = dueMark;
+    flags[row] &= ~IS_ON_TRIAL;
+    if ((flags[row] & IS_FIRST) === 0) {
+      return;
+    }
+    if (flags[row] & IS_DONE || this.scalars.isReset) {
+      this.end(row, nowMs);
+    } else {
+      state[row] = flags[row] & IS_SUSPECT && dueMark <= nowMs ? SUSPECT : failureCount[row] > 0 ? RETRY : READY;
+      this.table.queueOf(row)?.push(row);
+    }
+  }
+
+  /** Forgets a message that is first in its key or delayed, and those behind it that are done. */
+  end(first: number, nowMs: number): void {
+    const { table } = this;
+    const { next, mark, state, flags, error } = table.columns;
+    for (let row = first; row !== NONE; ) {
+      if (state[row] !== BEHIND) {
+        this.takeOut(row);
+      }
+      if (error[row] !== 0) {
+        this.#errors.remove(error[row]);
+      }
+      state[row] = ENDED;
+      table.count--;
+      this.scalars.sentBackCount -= flags[row] & IS_SENT_BACK;
+      row = next[row];
+      if (row !== NONE) {
+        flags[row] |= IS_FIRST | IS_NEXT;
+        if (state[row] === HELD) {
+          return;
+        }
+        if ((flags[row] & IS_DONE) === 0) {
+          this.put(row, mark[row] < 0 ? mark[row] : nowMs, nowMs);
+          return;
+        }
+      }
+    }
+  }
+
+  /** Whether `done` would end a delivery of this message for the first time. */
+  isOpen(lease: number, id: number): boolean {
+    const row = this.table.find(id);
+    return (
+      row !== NONE &&
+      lease >= this.scalars.firstLease &&
+      (this.table.columns.flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT
     );
   }
 
-  /** Takes note of the next message. @returns its delivery, which is ready; undefined if it waits behind its key. */
-  add(place: MessagePlace, keyHash: number): Delivery | undefined {
-    const { isSentBack, offset, length } = place;
-    const behind = this.#behind.get(keyHash);
-    this.count++;
-    this.sentBackCount += isSentBack ? 1 : 0;
-    this.#lowestOffset = undefined;
-    if (behind !== undefined) {
-      behind.push(offset, isSentBack ? -length : length);
-      this.memoryLength += BEHIND_LENGTH;
-      return undefined;
+  done(lease: number, id: number, nowMs: number): void {
+    const row = this.table.find(id);
+    if (row === NONE || lease < this.scalars.firstLease) {
+      return;
     }
-    if (keyHash !== NO_KEY) {
-      this.#behind.set(keyHash, []);
-    }
-    this.memoryLength += DELIVERY_LENGTH;
-    return this.#makeReady(place, keyHash);
-  }
-
-  /** Gives a ready message to a worker. */
-  hold(delivery: Delivery, lease: number, deadlineMs: number, holder: string | null): void {
-    assert(this.ready.delete(delivery), 'only a ready message can be given to a worker');
-    delivery.count++;
-    delivery.lease = lease;
-    delivery.holder = holder;
-    delivery.dueMs = deadlineMs;
-    this.#held.set(lease, delivery);
-  }
-
-  /** Takes back all messages from the workers of a caller, whatever their deadlines. */
-  takeBackFrom(caller: string): void {
-    for (const delivery of this.#held.values()) {
-      if (delivery.holder === caller) {
-        this.release(delivery);
+    const { next, mark, state, flags } = this.table.columns;
+    const isOwn = state[row] === HELD && mark[row] === lease;
+    if ((flags[row] & IS_NEXT) === 0) {
+      if (isOwn) {
+        this.#repeat(row, 'order', nowMs, nowMs);
       }
-    }
-  }
-
-  /** Ends a message, and makes the next one of its key ready. */
-  finish(delivery: Delivery): void {
-    const { isSentBack, keyHash } = delivery;
-    const behind = this.#behind.get(keyHash) ?? [];
-    this.#takeOut(delivery);
-    this.count--;
-    this.sentBackCount -= isSentBack ? 1 : 0;
-    this.#lowestOffset = undefined;
-    if (behind.length === 0) {
-      this.#behind.delete(keyHash);
-      this.memoryLength -= DELIVERY_LENGTH;
+    } else if (flags[row] & IS_FIRST && (isOwn || state[row] !== HELD)) {
+      this.end(row, nowMs);
     } else {
-      this.#makeReady(placeAt(behind, 0), keyHash);
-      behind.shift(); // V8 moves the start of the array for this, while `splice` would move all of it
-      behind.shift();
-      this.memoryLength -= BEHIND_LENGTH;
+      // The key is not free before the other worker has stopped. Whatever that reports, this does not come again.
+      if (isOwn) {
+        this.takeOut(row);
+      }
+      flags[row] |= IS_DONE;
+      if (next[row] !== NONE) {
+        flags[next[row]] |= IS_NEXT;
+      }
     }
   }
 
-  /**
-   * Applies the report of a worker. What it says about a message that it no longer holds is ignored.
-   *
-   * @returns the leases whose deadline could not be extended, and the earliest time that was set.
-   */
-  settle({ done, failed, returned, extended }: Settlement, rules: FailureRules): { lost: number[]; dueMs: number } {
-    const lost: number[] = [];
+  /** Applies the report of a worker. @returns the ids in `extended` that it must not go on with. */
+  settle({ done, failed, returned, extended }: WorkReport, circumstances: Circumstances): number[] {
+    const { nowMs } = circumstances;
+    for (const { lease, ids } of done) {
+      this.#allDone(lease, ids, nowMs);
+    }
+    for (const failure of failed) {
+      this.#onFailed(failure, circumstances);
+    }
+    for (const { lease, ids } of returned) {
+      this.giveBack(lease, ids, nowMs);
+    }
+    // Otherwise a worker could make its leases take far more memory than their messages.
+    for (const { lease: number } of [...done, ...failed, ...returned]) {
+      this.tidy(number);
+    }
+    return extended.filter((each) => !this.#extend(each, nowMs)).map(({ id }) => id);
+  }
+
+  /** Forgets the ids that a lease no longer holds, if they are most. */
+  tidy(number: number): void {
+    const lease = this.workers.leases.get(number);
+    if (lease !== undefined) {
+      lease.ids = lease.ids.length > 2 * lease.heldCount ? this.idsOf(lease) : lease.ids;
+    }
+  }
+
+  /** No handler has seen these messages. If their worker was thought lost, they are no suspects after all. */
+  giveBack(lease: number, ids: readonly number[], nowMs: number): void {
+    const { mark, flags, deliveryCount } = this.table.columns;
+    for (const id of ids) {
+      const row = this.#lastDeliveredBy(lease, id);
+      if (row !== NONE) {
+        this.takeOut(row);
+        flags[row] &= mark[row] < 0 ? ~IS_SUSPECT : ~0;
+        deliveryCount[row]--;
+        this.put(row, nowMs, nowMs);
+      }
+    }
+  }
+
+  /** Takes from a worker the messages whose leases are over. @returns when the next one is. */
+  expire(instance: Instance, circumstances: Circumstances, endMs = circumstances.nowMs): number {
+    if (instance.untilMs > endMs) {
+      return instance.heldCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
+    }
     let dueMs = Number.POSITIVE_INFINITY;
-    for (const lease of done) {
-      const delivery = this.#held.get(lease);
-      if (delivery !== undefined) {
-        this.finish(delivery);
+    // The worker can have been running only so many of them. The others are suspects if they are lost a second time.
+    let runningCount = instance.credit.concurrency;
+    for (const lease of [...instance.leases]) {
+      for (const id of this.idsOf(lease)) {
+        const untilMs = Math.max(lease.untilMs, lease.extensions?.get(id) ?? 0);
+        if (untilMs > endMs) {
+          dueMs = Math.min(dueMs, untilMs);
+        } else {
+          const row = this.table.find(id);
+          this.#lose(row, (this.table.columns.flags[row] & IS_FIRST) !== 0 && runningCount-- > 0, circumstances);
+          instance.takenMs = null;
+        }
       }
+      this.tidy(lease.number);
     }
-    for (const { lease, error } of failed) {
-      const delivery = this.#held.get(lease);
-      dueMs = delivery === undefined ? dueMs : Math.min(dueMs, this.#fail(delivery, error, rules));
-    }
-    for (const lease of returned) {
-      const delivery = this.#held.get(lease);
-      if (delivery !== undefined) {
-        delivery.count--;
-        this.release(delivery);
-      }
-    }
-    for (const { lease, durationMs } of extended) {
-      const delivery = this.#held.get(lease);
-      if (delivery === undefined) {
-        lost.push(lease);
-      } else {
-        delivery.dueMs = Math.max(delivery.dueMs, rules.nowMs + durationMs);
-      }
-    }
-    return { lost, dueMs };
+    this.workers.review(instance);
+    return dueMs;
+  }
+
+  /** Takes all messages from a worker at once, and forgets it. */
+  evict(instance: Instance, circumstances: Circumstances): void {
+    instance.isStopping = true;
+    this.expire(instance, circumstances, Number.POSITIVE_INFINITY);
+  }
+
+  /** A dying message can't be stored now, so it is delivered again after a wait. */
+  keep({ id, error }: Dying, { policy, nowMs, isScarce }: Circumstances): void {
+    const row = this.table.find(id);
+    const waitMs = this.#backoffMsOf(row, this.table.columns.failureCount[row], policy);
+    this.#setError(row, error, isScarce);
+    this.#repeat(row, 'kept', nowMs + Math.max(waitMs, KEPT_WAIT_MS), nowMs);
+  }
+
+  /** Forgets a waiting message that retention has deleted. A worker will be told. */
+  drop(row: number, nowMs: number): void {
+    const { scalars } = this;
+    const { count = 0, firstOffset = this.table.columns.offset[row] } = scalars.untold ?? {};
+    scalars.expiredCount++;
+    scalars.untold = { count: count + 1, firstOffset };
+    this.end(row, nowMs);
   }
 
   /**
-   * Ends the deadlines and the waits that are over, the earliest first, and as far as `mayGoOn` allows.
+   * Drops the waiting messages before an offset. One that is held now is dropped if it is to come again.
    *
-   * @returns when the next one ends.
+   * @returns whether it has looked at all of them.
    */
-  expire(rules: FailureRules, mayGoOn: () => boolean): number {
-    const due = this.#timed().filter(({ dueMs }) => dueMs <= rules.nowMs);
-    for (const delivery of due.sort((a, b) => a.dueMs - b.dueMs)) {
-      if (!mayGoOn()) {
+  sweep(firstOffset: number, nowMs: number, mayGoOn: () => boolean): boolean {
+    const { scalars, table } = this;
+    const { id, offset, state, flags } = table.columns;
+    if (firstOffset <= scalars.sweptOffset) {
+      return true;
+    }
+    for (let row = table.from(scalars.sweptId); row < table.end; row++) {
+      if (state[row] === ENDED) {
+        continue;
+      }
+      const isOfTopic = (flags[row] & IS_SENT_BACK) === 0;
+      if (isOfTopic && offset[row] >= firstOffset) {
         break;
       }
-      if (delivery.lease === null) {
-        this.release(delivery);
-      } else {
-        this.#fail(delivery, DEADLINE_ERROR, rules);
+      scalars.sweptId = id[row] + 1;
+      if (isOfTopic && state[row] !== HELD && state[row] !== BEHIND) {
+        this.drop(row, nowMs);
+      }
+      if (!mayGoOn()) {
+        return false;
       }
     }
-    return this.#timed().reduce((earliestMs, { dueMs }) => Math.min(earliestMs, dueMs), Number.POSITIVE_INFINITY);
+    scalars.sweptOffset = firstOffset;
+    return true;
   }
 
-  /** A dying message can't be stored now, so it is delivered again after a wait. @returns the end of that wait. */
-  spare(delivery: Delivery, { policy, nowMs }: FailureRules): number {
-    this.#delay(delivery, nowMs + Math.max(backoffMsOf(delivery, policy), SPARED_WAIT_MS));
-    return delivery.dueMs;
-  }
-
-  /** Makes a message ready again. */
-  release(delivery: Delivery): void {
-    this.#takeOut(delivery);
-    this.ready.add(delivery);
-  }
-
-  #timed(): Delivery[] {
-    return [...this.#held.values(), ...this.#delayed];
-  }
-
-  #all(): Delivery[] {
-    return [...this.ready, ...this.#timed(), ...this.dying];
-  }
-
-  /** @returns the end of its wait; Infinity if it does not wait. */
-  #fail(delivery: Delivery, error: string, { policy, nowMs }: FailureRules): number {
-    const waitMs = backoffMsOf(delivery, policy);
-    if (delivery.count >= policy.maxDeliveries) {
-      this.#condemn(delivery, error);
-    } else if (waitMs === 0) {
-      this.release(delivery);
-    } else {
-      this.#delay(delivery, nowMs + waitMs);
-      return delivery.dueMs;
+  /** The consumer moves. It keeps only the held and the dying messages, which end whatever becomes of them. */
+  reset(): void {
+    const { columns } = this.table;
+    const held = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
+    const rows = [...held, ...this.dying.keys()].sort((a, b) => a - b).map((id) => this.table.find(id));
+    this.table = new MessageTable(this.#seed, rows.length);
+    this.#errors = new ErrorTexts();
+    this.scalars.sentBackCount = 0;
+    this.scalars.isReset = true;
+    for (const row of rows) {
+      const place = [columns.id[row], columns.offset[row], 0, columns.length[row], columns.mark[row]] as const;
+      const counts = [columns.deliveryCount[row], columns.failureCount[row]] as const;
+      const flags = columns.flags[row] | IS_FIRST | IS_NEXT;
+      this.table.load([...place, ...counts, NONE, columns.state[row], flags, columns.reason[row], 0]);
+      this.scalars.sentBackCount += flags & IS_SENT_BACK;
     }
-    return Number.POSITIVE_INFINITY;
   }
 
-  #delay(delivery: Delivery, dueMs: number): void {
-    this.#takeOut(delivery);
-    delivery.dueMs = dueMs;
-    this.#delayed.add(delivery);
+  /** A function of its own, or V8 would compile all of `settle` anew for each new kind of report. */
+  #allDone(lease: number, ids: readonly number[], nowMs: number): void {
+    for (let at = 0; at < ids.length; at++) {
+      this.done(lease, ids[at] as number, nowMs);
+    }
   }
 
-  #condemn(delivery: Delivery, error: string): void {
-    this.#takeOut(delivery);
-    delivery.error = error;
-    this.memoryLength += 2 * error.length;
-    this.dying.add(delivery);
+  #onFailed({ lease, id, reason, error, next }: FailedMessage, circumstances: Circumstances): void {
+    const { nowMs, isScarce } = circumstances;
+    const { state, flags, deliveryCount } = this.table.columns;
+    const row = this.#lastDeliveredBy(lease, id);
+    if (row === NONE || (reason === 'lost' && state[row] !== HELD)) {
+      return;
+    }
+    if (reason === 'lost') {
+      this.#lose(row, true, circumstances);
+      return;
+    }
+    // Its worker has lived to tell of it.
+    this.takeOut(row);
+    flags[row] &= ~IS_SUSPECT;
+    if ((flags[row] & IS_FIRST) === 0) {
+      this.#repeat(row, 'order', nowMs, nowMs);
+    } else if (reason === 'refused') {
+      this.#setError(row, error, isScarce);
+      this.#repeat(row, reason, nowMs + this.#backoffMsOf(row, deliveryCount[row], REFUSAL_POLICY), nowMs);
+    } else {
+      this.#charge(row, { reason, error, next }, circumstances);
+    }
   }
 
-  /** Ends the present state of a delivery, whichever that is. */
-  #takeOut(delivery: Delivery): void {
-    const { lease } = delivery;
-    const wasFound =
-      lease === null
-        ? this.ready.delete(delivery) || this.#delayed.delete(delivery) || this.dying.delete(delivery)
-        : this.#held.delete(lease);
-    assert(wasFound, 'a delivery is neither ready, held, delayed nor dying');
-    this.memoryLength -= 2 * (delivery.error?.length ?? 0);
-    delivery.error = null;
-    delivery.lease = null;
-    delivery.holder = null;
-    delivery.dueMs = 0;
+  #lose(row: number, mayHaveRun: boolean, circumstances: Circumstances): void {
+    const { mark, flags } = this.table.columns;
+    this.takeOut(row);
+    if (flags[row] & IS_ON_TRIAL) {
+      this.#charge(row, { reason: 'lost', error: LOST_ERROR, next: null }, circumstances);
+    } else {
+      flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_SUSPECT : 0;
+      this.put(row, -mark[row], circumstances.nowMs);
+    }
   }
 
-  #makeReady({ isSentBack, offset, length }: MessagePlace, keyHash: number): Delivery {
-    const delivery = {
-      isSentBack,
-      offset,
-      length,
-      keyHash,
-      count: 0,
-      lease: null,
-      holder: null,
-      dueMs: 0,
-      error: null,
-    };
-    this.ready.add(delivery);
-    return delivery;
+  /** @param row one that is first in its key, and has been taken out. */
+  #charge(row: number, failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>, circumstances: Circumstances): void {
+    const { policy, nowMs, isScarce } = circumstances;
+    const { reason, error, next } = failure;
+    const { id, offset, length, mark, state, flags, deliveryCount, failureCount } = this.table.columns;
+    const isLast = ++failureCount[row] >= maxDeliveriesOf(policy) || next === 'never';
+    if (isLast && (flags[row] & IS_DONE) === 0) {
+      state[row] = DYING;
+      mark[row] = 0;
+      this.#addDying({
+        id: id[row],
+        isSentBack: (flags[row] & IS_SENT_BACK) !== 0,
+        offset: offset[row],
+        length: length[row],
+        deliveryCount: deliveryCount[row],
+        reason,
+        error: wellFormed(isScarce ? error.slice(0, SHORT_ERROR_LENGTH) : error),
+      });
+    } else {
+      const waitMs = typeof next === 'number' ? next : this.#backoffMsOf(row, failureCount[row], policy);
+      this.#setError(row, error, isScarce);
+      this.#repeat(row, reason, nowMs + waitMs, nowMs);
+    }
+  }
+
+  #repeat(row: number, reason: RepeatReason, dueMs: number, nowMs: number): void {
+    this.takeOut(row);
+    this.#setReason(row, reason);
+    this.put(row, dueMs, nowMs);
+  }
+
+  #extend({ lease: number, id, durationMs, isTrial }: ExtendedMessage, nowMs: number): boolean {
+    const { flags } = this.table.columns;
+    const lease = this.workers.leases.get(number);
+    const row = this.table.find(id);
+    const isSuspect = (flags[row] & (IS_SUSPECT | IS_FIRST | IS_DONE)) === (IS_SUSPECT | IS_FIRST);
+    if (lease === undefined || !this.#isHeld(row, number) || (isTrial && !isSuspect)) {
+      return false;
+    }
+    flags[row] |= isTrial ? IS_ON_TRIAL : 0;
+    this.workers.extend(lease, id, nowMs + durationMs);
+    return true;
+  }
+
+  #backoffMsOf(row: number, count: number, policy: Waits): number {
+    const chance = (mix(mix(this.scalars.firstLease % 2 ** 31, this.table.columns.id[row]), count) >>> 0) / 2 ** 32;
+    return backoffMsOf(policy, count, chance);
+  }
+
+  #isHeld(row: number, lease: number): boolean {
+    const { state, mark } = this.table.columns;
+    return row !== NONE && state[row] === HELD && mark[row] === lease;
+  }
+
+  /** @returns NONE unless this lease holds the message, or has lost it and no other has held it since. */
+  #lastDeliveredBy(lease: number, id: number): number {
+    const row = this.table.find(id);
+    return this.#isHeld(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)
+      ? row
+      : NONE;
+  }
+
+  #countRetry(row: number, instance: Instance, change: 1 | -1): void {
+    const { flags, failureCount } = this.table.columns;
+    const isSuspect = (flags[row] & IS_SUSPECT) !== 0;
+    instance.retryCount += isSuspect || failureCount[row] > 0 ? change : 0;
+    instance.suspectCount += isSuspect ? change : 0;
+  }
+
+  #setReason(row: number, reason: RepeatReason): void {
+    this.table.columns.reason[row] = 1 + REPEAT_REASONS.indexOf(reason);
+  }
+
+  #setError(row: number, text: string, isScarce: boolean): void {
+    const { error } = this.table.columns;
+    this.#errors.remove(error[row]);
+    error[row] = this.#errors.add(wellFormed(text), !isScarce);
+  }
+
+  #addDying(dying: Dying): void {
+    this.dying.set(dying.id, dying);
+    this.#dyingLength += lengthOfText(dying.error);
   }
 }
 
-function backoffMsOf({ count }: Delivery, { backoffMs, maxBackoffMs }: RetryPolicy): number {
-  return Math.min(backoffMs * 2 ** Math.min(count - 1, 50), maxBackoffMs);
+/** A text must come back unchanged from a snapshot. */
+export function wellFormed(text: string): string {
+  return text.replace(/[\p{Cs}\ufeff]/gu, '?');
 }

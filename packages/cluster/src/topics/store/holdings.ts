@@ -5,14 +5,19 @@ import { assert } from '@aeron/core/internal';
 import { type CallerInfo, type LimitFacts, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { Shares, type Usage } from '../../machine/shares.ts';
+import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
 /** Each shared consumer may use this much of the heap, however full the share of its owner is. */
 const SURE_MEMORY_LENGTH = 8 * 1024;
-const HELD_MEMORY_LENGTH = 64 * 1024 ** 2;
-const CONSUMER_MEMORY_LENGTH = 4 * 1024 ** 2;
-/** The messages in an outline. Two of the longest takes fit, so the next note comes before the workers need it. */
-const OUTLINE_COUNT = 2048;
+const HELD_MEMORY_LENGTH = 80 * 1024 ** 2;
+/** A consumer that uses more than this part of the limit leaves that part to the other consumers of its owner. */
+const SPARED_SHARE = 1 / 16;
+/** Messages that have been taken in can still get leases when the share is exceeded by this factor. */
+const LEASE_ALLOWANCE = 1.25;
+/** The messages in an outline. Several leases fit a long one, so the next note comes before the workers need it. */
+const LONG_OUTLINE_COUNT = 16_384;
+const OUTLINE_COUNT = 1024;
 const SURE_OUTLINE_COUNT = 64;
 /**
  * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
@@ -40,12 +45,15 @@ export class Holdings {
   readonly deadLetterBytes = new Shares();
   /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
   readonly heldMemory = new Shares();
+  readonly workers = new Shares();
   /** Oldest first. */
   readonly deletedLetters = new Map<string, DeletedLetters>();
-  /** Whether the full share of an owner has got room for held messages, since the waiting workers were last served. */
+  /** Whether a share for held messages has got room that a consumer may have lacked, since workers were served. */
   hasFreedMemory = false;
-  /** The bytes with which each topic and each consumer is counted. */
-  readonly #counted = new Map<Topic | Consumer, number>();
+  /** The bytes with which each topic is counted, and the same for each shared consumer. */
+  readonly #counted = new Map<Topic, number>();
+  readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'outlineLength' | 'workerCount', number>>();
+  readonly #outlineMemory = new Shares();
   readonly #facts: DiskFacts;
 
   constructor(facts: DiskFacts) {
@@ -106,16 +114,19 @@ export class Holdings {
   removeConsumer(topic: Topic, consumer: Consumer): void {
     this.consumerNames.add(consumer.owner, -1);
     topic.consumerShares.add(consumer.owner, -1);
-    this.#countHeld(consumer, 0);
-    this.#counted.delete(consumer);
+    if (consumer.kind === 'shared') {
+      this.#countWork(consumer, 0, 0, 0);
+      this.#countedWork.delete(consumer);
+    }
   }
 
   recountConsumer(consumer: Consumer): void {
-    const length =
-      consumer.kind === 'shared'
-        ? consumer.deliveries.memoryLength + consumer.outline.memoryLength + consumer.deadOutline.memoryLength
-        : 0;
-    this.#countHeld(consumer, Math.max(0, length - SURE_MEMORY_LENGTH));
+    if (consumer.kind === 'shared') {
+      const { deliveries, outline, deadOutline } = consumer;
+      const outlineLength = outline.memoryLength + deadOutline.memoryLength;
+      const heldLength = Math.max(0, deliveries.memoryLength + outlineLength - SURE_MEMORY_LENGTH);
+      this.#countWork(consumer, heldLength, outlineLength, deliveries.workers.instances.size);
+    }
   }
 
   addDeleted({ owner, length, untilMs }: DeletedLetters): void {
@@ -138,22 +149,34 @@ export class Holdings {
     return this.deletedLetters.size === 0 ? null : (this.deletedLetters.values().next().value?.untilMs ?? null);
   }
 
-  /** Whether a shared consumer may look at a further message. */
-  mayHoldMore({ deliveries, owner }: SharedConsumer): boolean {
-    const { memoryLength } = deliveries;
-    return (
-      memoryLength < SURE_MEMORY_LENGTH ||
-      (memoryLength < CONSUMER_MEMORY_LENGTH && !this.heldMemory.isFull(owner, this.heldLimit))
-    );
+  /** The memory that a shared consumer may use for further messages. It may be negative. */
+  roomLengthOf({ deliveries: { memoryLength, workers }, owner }: SharedConsumer): number {
+    const { used, limit } = this.heldMemory.usageOf(owner, this.heldLimit);
+    const sparedLength = SPARED_SHARE * this.heldLimit;
+    const sharedLength = Math.min(limit - used, Math.max(limit - used - sparedLength, sparedLength - memoryLength));
+    return Math.max(SURE_MEMORY_LENGTH - (memoryLength - workers.memoryLength), sharedLength);
+  }
+
+  isScarce({ owner }: SharedConsumer): boolean {
+    return this.heldMemory.isFull(owner, this.heldLimit);
+  }
+
+  /** Leases take memory too. But only a lease can end a message, so a consumer can always have one. */
+  mayLease({ deliveries, owner }: SharedConsumer): boolean {
+    return deliveries.workers.heldCount === 0 || !this.heldMemory.isFull(owner, LEASE_ALLOWANCE * this.heldLimit);
   }
 
   /**
    * How many messages an outline may have. Outlines leave half of a share to the messages that workers need. At a low
    * disk they are short, or a short reset would put long notes into the reserve.
    */
-  outlineLimitOf({ owner }: SharedConsumer): number {
-    const isScarce = this.#facts.diskLevel !== DISK_OK || this.heldMemory.isFull(owner, this.heldLimit / 2);
-    return isScarce ? SURE_OUTLINE_COUNT : OUTLINE_COUNT;
+  outlineLimitOf(consumer: SharedConsumer): number {
+    const limit = this.heldLimit;
+    const length = this.#outlineMemory.amountOf(consumer.owner);
+    if (this.#facts.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
+      return SURE_OUTLINE_COUNT;
+    }
+    return length < SPARED_SHARE * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
@@ -209,15 +232,19 @@ export class Holdings {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
-  #countHeld(consumer: Consumer, length: number): void {
-    const limit = this.heldLimit;
-    const wasFull = this.heldMemory.isFull(consumer.owner, limit);
-    this.heldMemory.add(consumer.owner, this.#growthOf(consumer, length));
-    this.hasFreedMemory ||= wasFull && !this.heldMemory.isFull(consumer.owner, limit);
+  #countWork(consumer: SharedConsumer, heldLength: number, outlineLength: number, workerCount: number): void {
+    const { owner } = consumer;
+    const before = this.#countedWork.get(consumer) ?? { heldLength: 0, outlineLength: 0, workerCount: 0 };
+    this.#countedWork.set(consumer, { heldLength, outlineLength, workerCount });
+    this.hasFreedMemory ||=
+      heldLength < before.heldLength && this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_SHARE) - ROW_LENGTH);
+    this.heldMemory.add(owner, heldLength - before.heldLength);
+    this.#outlineMemory.add(owner, outlineLength - before.outlineLength);
+    this.workers.add(owner, workerCount - before.workerCount);
   }
 
   /** Notes the new length. @returns by how much it has grown. */
-  #growthOf(holder: Topic | Consumer, length: number): number {
+  #growthOf(holder: Topic, length: number): number {
     const growth = length - (this.#counted.get(holder) ?? 0);
     this.#counted.set(holder, length);
     return growth;

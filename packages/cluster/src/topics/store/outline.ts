@@ -1,22 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The key and the length of the next messages of a shared consumer. That is all that the members need to hand them out,
- * so they read no file for it. It comes from the entry that publishes them, or else from a note. See ADR 262.
+ * The key, the length and the due time of the next messages of a shared consumer. That is all that the members need to
+ * hand them out, so they read no file for it. It comes from the entry that publishes them, or else from a note. See ADR
+ * 262.
  */
-import { keyHashOf, recordEndOf } from '@aeron/services/internal';
+import {
+  bufferOf,
+  decodeRecord,
+  dueMsOf,
+  hasWaitAt,
+  keyHashOf,
+  MAX_DURATION_MS,
+  recordEndOf,
+} from '@aeron/services/internal';
 
-/** A message has an f64 for the hash of its key, and a u32 for the length of its record. */
-export const OUTLINED_LENGTH = 12;
-const NO_ROWS = Buffer.alloc(0);
+/** A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. */
+export const OUTLINED_LENGTH = 20;
+const NO_ROWS = new Uint8Array(0);
 
-/** Describes at most `count` of the records. */
-export function outlineRowsOf(records: Uint8Array, count: number): Buffer {
+const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
+
+/** Describes at most `count` of the records, which were stored at that time. */
+export function outlineRowsOf(records: Uint8Array, count: number, timeMs: number): Uint8Array {
   const rows = Buffer.allocUnsafe(count * OUTLINED_LENGTH);
+  const view = viewOf(rows);
   let at = 0;
   for (let start = 0; at < rows.length && start < records.length; at += OUTLINED_LENGTH) {
     const end = recordEndOf(records, start);
-    rows.writeDoubleLE(keyHashOf(records, start), at);
-    rows.writeUInt32LE(end - start, at + 8);
+    const dueMs = hasWaitAt(records, start) ? dueMsOf(decodeRecord(bufferOf(records), start), timeMs) : undefined;
+    view.setFloat64(at, keyHashOf(records, start), true);
+    view.setUint32(at + 8, end - start, true);
+    view.setFloat64(at + 12, dueMs === undefined ? 0 : Math.min(dueMs, timeMs + MAX_DURATION_MS), true);
     start = end;
   }
   return rows.subarray(0, at);
@@ -25,20 +39,17 @@ export function outlineRowsOf(records: Uint8Array, count: number): Buffer {
 export class Outline {
   /** The offset of its first message. */
   offset: number;
+  count = 0;
   /** The length of the records of all its messages. */
   recordsLength = 0;
-  /** Bytes before `#end` never change, so a snapshot can keep a view of them. */
+  /** The bytes of its rows never change, so a snapshot can keep a view of them. */
   #buffer = NO_ROWS;
+  #view = viewOf(NO_ROWS);
   #start = 0;
-  #end = 0;
 
   constructor(offset: number, rows: Uint8Array = NO_ROWS) {
     this.offset = offset;
     this.add(rows);
-  }
-
-  get count(): number {
-    return (this.#end - this.#start) / OUTLINED_LENGTH;
   }
 
   get nextOffset(): number {
@@ -46,51 +57,65 @@ export class Outline {
   }
 
   get rows(): Uint8Array {
-    return this.#buffer.subarray(this.#start, this.#end);
+    return this.#buffer.subarray(this.#start, this.#start + OUTLINED_LENGTH * this.count);
   }
 
   /** An estimate that is the same on all members. */
   get memoryLength(): number {
-    return 2 * (this.#end - this.#start);
+    return 2 * OUTLINED_LENGTH * this.count;
+  }
+
+  /** These three describe the first message, which must exist. */
+  get keyHash(): number {
+    return this.#view.getFloat64(this.#start, true);
+  }
+
+  get length(): number {
+    return this.#view.getUint32(this.#start + 8, true);
+  }
+
+  get dueMs(): number {
+    return this.#view.getFloat64(this.#start + 12, true);
   }
 
   add(rows: Uint8Array): void {
-    if (this.#end + rows.length > this.#buffer.length) {
-      this.#resize(2 * (this.#end - this.#start) + rows.length);
+    if (this.#start + OUTLINED_LENGTH * this.count + rows.length > this.#buffer.length) {
+      this.#resize(this.memoryLength + rows.length);
     }
-    this.#buffer.set(rows, this.#end);
-    for (const end = this.#end + rows.length; this.#end < end; this.#end += OUTLINED_LENGTH) {
-      this.recordsLength += this.#buffer.readUInt32LE(this.#end + 8);
+    const end = this.#start + OUTLINED_LENGTH * this.count;
+    this.#buffer.set(rows, end);
+    this.count += rows.length / OUTLINED_LENGTH;
+    for (let at = end; at < end + rows.length; at += OUTLINED_LENGTH) {
+      this.recordsLength += this.#view.getUint32(at + 8, true);
     }
   }
 
-  /** Removes the first message, which must exist. */
-  shift(): { readonly offset: number; readonly keyHash: number; readonly length: number } {
-    const keyHash = this.#buffer.readDoubleLE(this.#start);
-    const length = this.#buffer.readUInt32LE(this.#start + 8);
+  /** Removes the first message. */
+  shift(): void {
+    this.recordsLength -= this.length;
     this.#start += OUTLINED_LENGTH;
-    this.recordsLength -= length;
-    if (this.#buffer.length > 2 * this.memoryLength + 1024) {
-      this.#resize(this.memoryLength);
-    }
-    return { offset: this.offset++, keyHash, length };
+    this.count--;
+    this.offset++;
   }
 
-  /** Forgets its messages, unless it begins at this offset. */
+  /** Forgets its messages, unless it begins at this offset. It also gives back the memory that it does not need. */
   moveTo(offset: number): void {
     if (offset !== this.offset) {
       this.offset = offset;
       this.recordsLength = 0;
-      this.#start = this.#end;
-      this.#resize(0);
+      this.#start += OUTLINED_LENGTH * this.count;
+      this.count = 0;
+    }
+    if (this.#buffer.length > 2 * this.memoryLength + 1024) {
+      this.#resize(this.memoryLength);
     }
   }
 
   #resize(capacity: number): void {
     const { rows } = this;
-    this.#buffer = Buffer.alloc(capacity);
+    this.#buffer = new Uint8Array(capacity);
     this.#buffer.set(rows);
+    this.#view = viewOf(this.#buffer);
     this.#start = 0;
-    this.#end = rows.length;
   }
 }

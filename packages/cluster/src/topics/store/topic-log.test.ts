@@ -9,7 +9,6 @@ import {
   withOwnHeaders,
 } from '@aeron/services/wire/records';
 import fc from 'fast-check';
-import { Deliveries } from './deliveries.ts';
 import { memoryFiles } from './fixtures/memory-files.ts';
 import type { Topic } from './topic.ts';
 import { TopicLog } from './topic-log.ts';
@@ -30,11 +29,13 @@ describe('a record', () => {
       value: fc.uint8Array().map((bytes) => Buffer.from(bytes)),
       isPacked: fc.boolean(),
     });
+    const ms = fc.integer({ min: 0, max: 2 ** 48 - 1 });
+    const wait = fc.oneof(fc.constant({}), fc.record({ delayMs: ms }), fc.record({ atMs: ms }));
     fc.assert(
-      fc.property(parts, (given) => {
-        const record = encodeRecord(given);
+      fc.property(parts, wait, (given, waited) => {
+        const record = encodeRecord({ ...given, ...waited });
         const letter = withOwnHeaders(withOwnHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
-        expect(decodeRecord(record, 0)).toEqual(given);
+        expect(decodeRecord(record, 0)).toEqual({ ...given, ...waited });
         expect(decodeRecord(letter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
         expect(countRecords(Buffer.concat([record, letter]))).toBeUndefined(); // a client must not forge one
         expect([countRecords(Buffer.concat([record, record])), countRecords(record.subarray(0, -1))]).toEqual([
@@ -141,62 +142,4 @@ describe('the log of a topic', () => {
     const reader = own && foreign && readerOf(own.log, foreign.files);
     expect([0, 1, 2, 3].filter((offset) => reader?.batchAt(offset) !== undefined)).toEqual([]);
   });
-});
-
-it('deliveries end each message once, in the order of its key, and never give a key to two workers', () => {
-  const action = fc.tuple(
-    fc.constantFrom('add', 'add', 'hold', 'done', 'failed', 'returned', 'late', 'wait', 'load'),
-    fc.nat(),
-  );
-  const property = fc.property(fc.array(action, { size: 'large' }), (actions) => {
-    const keys: number[] = [];
-    const ended: number[] = [];
-    const held = new Map<number, number>();
-    const policy = { maxDeliveries: 2, backoffMs: 1, maxBackoffMs: 5 };
-    const none = { done: [], failed: [], returned: [], extended: [] };
-    let deliveries = new Deliveries();
-    let [nowMs, lease] = [0, 0];
-    const apply = (kind: string, choice: number): void => {
-      const ready = [...deliveries.ready][choice % deliveries.ready.size];
-      const [item, itemLease] = [...held][choice % held.size] ?? [0, 0];
-      if (kind === 'add') {
-        deliveries.add({ isSentBack: false, offset: keys.push(choice % 4) - 1, length: 9 }, choice % 4);
-      } else if (kind === 'hold' && ready !== undefined) {
-        expect(ready.keyHash !== NO_KEY && [...held.keys()].some((each) => keys[each] === ready.keyHash)).toBe(false);
-        deliveries.hold(ready, ++lease, nowMs + 10, '');
-        held.set(ready.offset, lease);
-      } else if (kind === 'late') {
-        const done = [...Array(lease).keys()].filter((each) => ![...held.values()].includes(each));
-        deliveries.settle({ ...none, done }, { policy, nowMs });
-      } else if (kind === 'wait') {
-        nowMs += 10;
-        held.clear();
-        for (const delivery of deliveries.dying) {
-          ended.push(delivery.offset);
-          deliveries.finish(delivery);
-        }
-        deliveries.expire({ policy, nowMs }, () => true);
-      } else if (kind === 'load') {
-        deliveries = new Deliveries(deliveries.rows());
-      } else if (kind !== 'hold' && held.delete(item)) {
-        ended.push(...(kind === 'done' ? [item] : []));
-        deliveries.settle(
-          { ...none, [kind]: [kind === 'failed' ? { lease: itemLease, error: 'error' } : itemLease] },
-          { policy, nowMs },
-        );
-      }
-      expect(deliveries.lowestOffset).toBe(Math.min(...[...keys.keys()].filter((each) => !ended.includes(each))));
-    };
-    for (const [kind, choice] of actions) {
-      apply(kind, choice);
-    }
-    while (deliveries.count > 0) {
-      ['wait', 'hold', 'done'].forEach((kind) => void apply(kind, 0));
-    }
-    expect([deliveries.memoryLength, [...ended].sort((a, b) => a - b)]).toEqual([0, [...keys.keys()]]);
-    for (const key of [1, 2, 3]) {
-      expect(ended.filter((item) => keys[item] === key)).toEqual([...keys.keys()].filter((item) => keys[item] === key));
-    }
-  });
-  fc.assert(property, { numRuns: 30 });
 });

@@ -7,13 +7,17 @@ import { AeronError } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Shares } from '../../machine/shares.ts';
-import { Deliveries, type DeliveryRow } from './deliveries.ts';
+import { Deliveries } from './deliveries.ts';
 import type { DeletedLetters } from './holdings.ts';
+import type { StoredRow } from './message-table.ts';
 import type { NoteSubject } from './note-queue.ts';
 import { Outline } from './outline.ts';
-import { type Consumer, deadLettersOf, rootOf, type Topic } from './topic.ts';
+import { type Consumer, deadLettersOf, rootOf, sharedConsumerOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
+const MESSAGES_PER_ROW = 64;
+
+type MessagesRow = { readonly consumer: string; readonly rows: readonly StoredRow[] };
 type TopicRow = ReturnType<typeof topicRowOf>;
 type ConsumerRow = ReturnType<typeof consumerRowOf>;
 
@@ -25,6 +29,7 @@ export function topicSections({ all, grants, holdings, notes }: Topics): Section
   return [
     [['topics'], topics.map((topic) => [topic.name, topicRowOf(topic)])],
     [['consumers'], topics.flatMap(consumersOf)],
+    [['messages'], messageRowsOf(topics)],
     [['grants'], grants.all().map(({ caller, topics, rights }) => [caller, { topics, rights }])],
     [['notes'], notes.all().map(({ owner, topic, consumer }) => [owner, { topic, consumer }])],
     [
@@ -41,6 +46,8 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
       return (name, row: TopicRow) => loadTopic(topics, name, row);
     case 'consumers':
       return (name, row: ConsumerRow) => loadConsumer(topics, loaded(topics, name), row);
+    case 'messages':
+      return (name, row: MessagesRow) => loadMessages(topics, loaded(topics, name), row);
     case 'grants':
       return (caller, row: Omit<Grant, 'caller'>) => topics.grants.set({ caller, ...row });
     case 'notes':
@@ -105,28 +112,25 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
 }
 
 function consumerRowOf(consumer: Consumer) {
-  const { name, owner, hasOtherUsers, offset, isReset } = consumer;
+  const { name, owner, hasOtherUsers, offset } = consumer;
+  const common = { name, owner, hasOtherUsers, offset };
   if (consumer.kind === 'single') {
-    const { kind, initialOffset, epoch, instance, sessionId } = consumer;
-    return { kind, name, owner, hasOtherUsers, offset, isReset, initialOffset, epoch, instance, sessionId };
+    const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
+    return { kind, ...common, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId };
   }
-  const { kind, dueMs, deadOffset, deliveries, outline, deadOutline, letterParts } = consumer;
+  const { kind, dueMs, deadOffset, isAtLimit, deliveries, outline, deadOutline, letter } = consumer;
   const { maxDeliveries, backoffMs, maxBackoffMs } = consumer.policy;
-  const policy = { maxDeliveries, backoffMs, maxBackoffMs };
   return {
     kind,
-    name,
-    owner,
-    hasOtherUsers,
-    offset,
-    isReset,
-    policy,
+    ...common,
+    policy: { maxDeliveries, backoffMs, maxBackoffMs },
     dueMs,
     deadOffset,
-    deliveries: deliveries.rows().map(deliveryFields),
+    isAtLimit,
+    deliveries: deliveries.stored(),
     outline: [outline.offset, outline.rows] as const,
     deadOutline: [deadOutline.offset, deadOutline.rows] as const,
-    letterParts,
+    letter,
   };
 }
 
@@ -138,34 +142,45 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
     topics.addConsumer(topic, {
       ...row,
       dead,
-      deliveries: new Deliveries(row.deliveries.map(decodeDelivery)),
+      deliveries: new Deliveries(topics.keySeed, row.deliveries),
       outline: new Outline(...row.outline),
       deadOutline: new Outline(...row.deadOutline),
-      letterParts: row.letterParts.map((part) => Uint8Array.from(part)),
+      letter: row.letter && { id: row.letter.id, parts: row.letter.parts.map((part) => Uint8Array.from(part)) },
     });
   }
 }
 
-/** There can be a delivery for each of many messages, and names would make it three times as long. */
-function deliveryFields({
-  isSentBack,
-  offset,
-  length,
-  keyHash,
-  count,
-  lease,
-  holder,
-  dueMs,
-  error,
-  isReady,
-  behind,
-}: DeliveryRow) {
-  return [isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind] as const;
+/** A consumer can have a million messages. So they are copied now, and encoded in small steps later. */
+function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, MessagesRow]> {
+  const tables = topics.flatMap(({ name: topic, consumers }) =>
+    [...consumers.values()].flatMap((each) =>
+      each.kind === 'shared' && each.deliveries.table.count > 0
+        ? [{ topic, consumer: each.name, frozen: each.deliveries.table.frozen() }]
+        : [],
+    ),
+  );
+  function* chunks(): Generator<readonly [string, MessagesRow]> {
+    for (const { topic, consumer, frozen } of tables) {
+      let rows: StoredRow[] = [];
+      for (const row of frozen) {
+        if (rows.length === MESSAGES_PER_ROW) {
+          yield [topic, { consumer, rows }];
+          rows = [];
+        }
+        rows.push(row);
+      }
+      yield [topic, { consumer, rows }];
+    }
+  }
+  return chunks();
 }
 
-function decodeDelivery(fields: ReturnType<typeof deliveryFields>): DeliveryRow {
-  const [isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind] = fields;
-  return { isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind };
+function loadMessages(topics: Topics, topic: Topic, { consumer: name, rows }: MessagesRow): void {
+  const consumer = sharedConsumerOf(topic, name);
+  for (const row of rows) {
+    consumer.deliveries.table.load(row);
+  }
+  topics.holdings.recountConsumer(consumer);
 }
 
 function loaded(topics: Topics, name: string): Topic {

@@ -2,6 +2,7 @@
 /** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
 import type {
   ConsumerInfo,
+  InstanceOrigin,
   KnownStart,
   RetryPolicy,
   SettingOrigins,
@@ -40,7 +41,13 @@ export interface SingleConsumer extends ConsumerBase {
   initialOffset: number;
   /** It grows whenever another instance gets the name. Only the instance with this epoch can move the offset. */
   epoch: number;
+  /** An earlier epoch was given out before the last reset, or by another consumer of this name. */
+  firstEpoch: number;
+  /** An instance that had lost the name has done the messages before it. The next one begins there at the earliest. */
+  lateOffset: number;
   instance: number;
+  /** That of the last instance that has had the name; null once it has given the name back. */
+  origin: InstanceOrigin | null;
   /** That of the active instance; null while the name is free. */
   sessionId: number | null;
   /** The active instance is fenced, but has the name until it has stopped. */
@@ -52,18 +59,18 @@ export interface SharedConsumer extends ConsumerBase {
   readonly kind: 'shared';
   readonly dead: DeadLetters;
   policy: RetryPolicy;
-  deliveries: Deliveries;
+  readonly deliveries: Deliveries;
   /** They describe the messages from `offset` on, and the dead letters from `deadOffset` on. */
   readonly outline: Outline;
   readonly deadOutline: Outline;
   /** The start of the record of the oldest dying message, if that is too long for one note. */
-  letterParts: readonly Uint8Array[];
-  /** No deadline or wait ends earlier. */
+  letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
+  /** No lease ends earlier, and no wait for which a worker has room. */
   dueMs: number | null;
   /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
   deadOffset: number;
-  /** After a reset, it hands out nothing until the workers have ended what they hold. */
-  isReset: boolean;
+  /** Whether it has lacked the memory for its next message when it was last served. */
+  isAtLimit: boolean;
 }
 
 export type Consumer = SingleConsumer | SharedConsumer;
@@ -143,9 +150,21 @@ export function activeConsumerOf(topic: Topic, name: string, epoch: number): Sin
   return consumer;
 }
 
+/** @throws Rejection UNKNOWN_CONSUMER or INVALID_INPUT. */
+export function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
+  const consumer = consumerOf(topic, name);
+  return consumer.kind === 'shared' ? consumer : rejectKind(topic, consumer);
+}
+
+export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
+  const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
+  const facts = `topic=${topic.name} consumer=${name}`;
+  return reject('INVALID_INPUT', `this consumer was made by ${origin}: ${facts}. Use another name, or drop it first`);
+}
+
 /** The oldest message that the consumer may still need. */
 export function neededOffsetOf(consumer: Consumer): number {
-  return consumer.kind === 'single' || consumer.isReset
+  return consumer.kind === 'single' || consumer.deliveries.scalars.isReset
     ? consumer.offset
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
@@ -177,7 +196,7 @@ export function lagOf({ log }: Topic, consumer: Consumer): number {
   const unseenCount = countFrom(log, consumer.offset);
   return consumer.kind === 'single'
     ? unseenCount
-    : unseenCount + consumer.dead.sentBackOffset - consumer.deadOffset + consumer.deliveries.count;
+    : unseenCount + consumer.dead.sentBackOffset - consumer.deadOffset + consumer.deliveries.table.count;
 }
 
 export function topicInfo(topic: Topic): TopicInfo {
@@ -207,9 +226,11 @@ export function consumerInfo(topic: Topic, consumer: Consumer): Omit<ConsumerInf
     kind,
     offset,
     lagMessages: lagOf(topic, consumer),
-    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.isHeld,
-    hasLostMessages: offset < log.firstOffset,
+    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.workers.heldCount > 0,
+    hasLostMessages: consumer.offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),
+    expiredCount: kind === 'single' ? 0 : consumer.deliveries.scalars.expiredCount,
+    isAtLimit: kind === 'shared' && consumer.isAtLimit,
   };
 }
 

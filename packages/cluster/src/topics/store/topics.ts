@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All topics of a service. Each change goes through here, so that shares, timers and waiting readers follow it. */
 import { hash as digest } from 'node:crypto';
-import { assert, mix } from '@aeron/core/internal';
+import { assert, mix, mixText } from '@aeron/core/internal';
 import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Moment } from '../../machine/cluster-time.ts';
@@ -10,7 +10,7 @@ import { Shares } from '../../machine/shares.ts';
 import { Grants } from './grants.ts';
 import { Holdings } from './holdings.ts';
 import { NoteQueue } from './note-queue.ts';
-import { outlineRowsOf } from './outline.ts';
+import { OUTLINED_LENGTH, outlineRowsOf } from './outline.ts';
 import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
 import {
   type Consumer,
@@ -18,6 +18,7 @@ import {
   type DeadLetters,
   type Publisher,
   type RootTopic,
+  type SharedConsumer,
   settingsInForce,
   type Topic,
 } from './topic.ts';
@@ -54,6 +55,8 @@ export class Topics {
   readonly scalars: TopicScalars;
   /** The topics that the present entry has changed. */
   readonly changed = new Set<Topic>();
+  /** The shared consumers that the present entry has to serve when it ends. */
+  readonly dueWork = new Set<SharedConsumer>();
   /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
   rightsChangeCount = 0;
   /** The earliest time for which the present entry needs the timer. */
@@ -67,6 +70,11 @@ export class Topics {
     this.#keys = keys;
     this.scalars = scalars;
     this.holdings = new Holdings(scalars);
+  }
+
+  /** For the hash tables of keys. No client can learn it. */
+  get keySeed(): number {
+    return mixText(0, this.scalars.memberSecret);
   }
 
   /** @throws Rejection UNKNOWN_TOPIC. */
@@ -145,12 +153,17 @@ export class Topics {
   }
 
   append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
+    let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
       // A consumer that keeps up needs no note.
       if (consumer.kind === 'shared' && consumer.outline.nextOffset === topic.log.nextOffset) {
-        const room = this.holdings.outlineLimitOf(consumer) - consumer.outline.count;
-        consumer.outline.add(outlineRowsOf(records, Math.max(0, Math.min(count, room))));
+        const room = Math.max(0, this.holdings.outlineLimitOf(consumer) - consumer.outline.count);
+        rows ??= outlineRowsOf(records, count, moment.nowMs);
+        consumer.outline.add(rows.subarray(0, OUTLINED_LENGTH * room));
         this.holdings.recountConsumer(consumer);
+        if (consumer.deliveries.workers.open.size > 0) {
+          this.dueWork.add(consumer);
+        }
       }
     }
     const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
@@ -166,19 +179,21 @@ export class Topics {
 
   /** Deletes the messages that are too old. */
   expire(topic: Topic, nowMs: number): void {
+    const { firstOffset } = topic.log;
     if (deleteByAge(topic, nowMs)) {
       this.notes.ask({ owner: topic.owner, topic: topic.name, consumer: null });
     }
     topic.dueMs = null;
-    this.#afterChange(topic, nowMs);
+    this.#afterChange(topic, nowMs, firstOffset);
   }
 
   /** Applies the note that `expire` has asked for. */
   cut(topic: Topic, cut: Cut | null, nowMs: number): void {
     if (cut !== null && mayCut(topic, cut, nowMs)) {
+      const { firstOffset } = topic.log;
       topic.log.cut(cut);
       topic.dueMs = null;
-      this.#afterChange(topic, nowMs);
+      this.#afterChange(topic, nowMs, firstOffset);
     }
   }
 
@@ -235,13 +250,16 @@ export class Topics {
     return this.scalars.lastToken;
   }
 
-  /** Frees the names of the instances that were connected through this session. */
+  /** Frees the names of the instances that were connected through this session, and ends the credits of its workers. */
   onSessionClose(sessionId: number): void {
     for (const topic of this.all.values()) {
       for (const consumer of topic.consumers.values()) {
         if (consumer.kind === 'single' && consumer.sessionId === sessionId) {
           consumer.sessionId = null;
           this.changed.add(topic);
+        } else if (consumer.kind === 'shared' && consumer.deliveries.workers.instances.size > 0) {
+          consumer.deliveries.workers.onSessionClose(sessionId);
+          this.holdings.recountConsumer(consumer);
         }
       }
     }
@@ -256,11 +274,22 @@ export class Topics {
 
   #removeConsumer(topic: Topic, consumer: Consumer): void {
     topic.consumers.delete(consumer.name);
+    if (consumer.kind === 'shared') {
+      this.dueWork.delete(consumer);
+    }
     this.holdings.removeConsumer(topic, consumer);
   }
 
-  #afterChange(topic: Topic, nowMs: number): void {
+  /** @param firstOffset that of the topic before the change. */
+  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset): void {
     deleteBySize(topic);
+    if (topic.log.scalars.firstOffset !== firstOffset) {
+      for (const consumer of topic.consumers.values()) {
+        if (consumer.kind === 'shared' && consumer.deliveries.lowestOffset < topic.log.firstOffset) {
+          this.dueWork.add(consumer);
+        }
+      }
+    }
     this.holdings.onDeletion(topic, nowMs);
     this.changed.add(topic);
     const dueMs = nextExpiryOf(topic, nowMs);

@@ -6,6 +6,7 @@ import { defineService } from '@aeron/services/definition/service-definition';
 import { BUILT_IN_CALLS, type BuiltInName, type CallRow } from '@aeron/services/wire/built-in-calls';
 import { encode } from '@aeron/services/wire/encoding';
 import { MAX_MESSAGE_LENGTH } from '@aeron/services/wire/envelope';
+import { encodeRecord } from '@aeron/services/wire/records';
 import { codeOf, MEMBER, type TestClient, TestService, textOf } from './fixtures/test-service.ts';
 import { CALL_NAMES, messageFor, recordWith, valid } from './fixtures/valid-inputs.ts';
 import { decodeMessage } from './typed-service.ts';
@@ -45,12 +46,44 @@ it.each<[BuiltInName, string, (more: object) => object]>([
   ['aeron.reset', 'a place', (more) => ({ from: { offset: 0, ...more } })],
   ['aeron.join', 'a place', (more) => ({ from: { offset: 0, ...more } })],
   ['aeron.read', 'a time', (more) => ({ from: { timeMs: 2e12, ...more } })],
-  ['aeron.take', 'a failure', (more) => ({ failed: [{ lease: 1, error: '', ...more }] })],
-  ['aeron.take', 'an extension', (more) => ({ extended: [{ lease: 1, durationMs: 1, ...more }] })],
+  [
+    'aeron.take',
+    'a failure',
+    (more) => ({ failed: [{ lease: 1, id: 0, reason: 'failed', error: '', next: null, ...more }] }),
+  ],
+  [
+    'aeron.take',
+    'an extension',
+    (more) => ({ extended: [{ lease: 1, id: 0, durationMs: 1, isTrial: false, ...more }] }),
+  ],
+  ['aeron.take', 'a list of ids', (more) => ({ done: [{ lease: 1, ids: [0], ...more }] })],
+  ['aeron.finish', 'an output', (more) => ({ outputs: [{ topic: 'orders', records: recordWith({}), ...more }] })],
 ])('%s refuses an unknown field in %s', (name, _, changesWith) => {
   const client = connect();
   client.call(...valid(name, changesWith({})));
   expectRefused(client, messageFor(client, name, changesWith({ junk: null })));
+});
+
+it.each(['done', 'returned'])('a report has a bounded number of ids in %s, however they are divided', (field) => {
+  const client = connect();
+  const listsOf = (count: number) => ({
+    [field]: [2000, count - 2000].map((each) => ({ lease: 1, ids: Array(each).fill(0) })),
+  });
+  client.call(...valid('aeron.take', listsOf(2048)));
+  expectRefused(client, messageFor(client, 'aeron.take', listsOf(2049)));
+});
+
+it('a record has at most one wait, which must fit it, and the record of a handler has no id', () => {
+  const client = connect();
+  const fields = { key: undefined, id: undefined, headers: {}, value: new Uint8Array(), isPacked: false };
+  const withFlags = (record: Buffer, flags: number) => Buffer.from(record).fill(flags, 3, 4);
+  const delayed = encodeRecord({ ...fields, delayMs: 1 });
+  client.call(...valid('aeron.publish', { records: delayed }));
+  for (const records of [withFlags(delayed, 0x60), withFlags(recordWith({}), 0x40)]) {
+    expectRefused(client, messageFor(client, 'aeron.publish', { records }));
+  }
+  const records = Buffer.concat([delayed, encodeRecord({ ...fields, id: 'a' })]);
+  expectRefused(client, messageFor(client, 'aeron.finish', { outputs: [{ topic: 'orders', records }] }));
 });
 
 it('the name of a call can come with a traceparent, and with nothing else', () => {

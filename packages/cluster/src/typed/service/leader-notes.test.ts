@@ -4,10 +4,11 @@ import { defineService } from '@aeron/services/definition/service-definition';
 import { joinedLosses, type Verified } from '@aeron/services/wire/damage';
 import { decode } from '@aeron/services/wire/encoding';
 import { bufferOf, decodeRecord, encodeRecord } from '@aeron/services/wire/records';
-import { READ_RESULT, TAKE_RESULT } from '@aeron/services/wire/results';
+import { READ_RESULT } from '@aeron/services/wire/results';
 import fc from 'fast-check';
 import { DISK_LOW } from '../../consensus/disk-levels.ts';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
+import { TestWorker } from './fixtures/test-worker.ts';
 import { valid } from './fixtures/valid-inputs.ts';
 
 const range = (count: number): number[] => [...Array(count).keys()];
@@ -20,20 +21,25 @@ function start() {
     client.call(
       ...valid('aeron.publish', { records: encodeRecord({ key, id: undefined, headers: {}, value, isPacked: false }) }),
     );
-  const take = (input: object = {}) =>
-    TAKE_RESULT.unpack(client.call(...valid('aeron.take', { maxLength: 500_000, ...input })));
+  const worker = new TestWorker((name, input) => client.attempt(name, input));
+  const take = worker.take.bind(worker);
   const read = (input: object) => READ_RESULT.unpack(client.call(...valid('aeron.read', { maxLength: 1, ...input })));
   client.call(...valid('aeron.create', { settings: { maxBytes: 2 ** 20 } }));
   return { service, client, publish, take, read };
 }
 
-it('the members store no payload of a take, and a repeated take gets only its leases', () => {
-  const { service, client, publish } = start();
+it('the entry of a publish assigns its message, and the members store no payload for that', () => {
+  const { service, publish } = start();
+  const worker = service.connect(MEMBER);
+  service.holdsNotes = true;
+  worker.call(...valid('aeron.join'));
+  worker.call(...valid('aeron.take'));
+  expect(worker.attempt(...valid('aeron.receive'))).toBeUndefined();
   publish(Buffer.from('a secret value'));
-  client.call(...valid('aeron.join'));
-  const take = client.command(...valid('aeron.take'));
-  expect(client.log(take).outcome).toMatchObject({ result: { messages: { length: 1 }, unread: [] } });
-  expect(client.log(take).outcome).toMatchObject({ result: { messages: [], unread: { length: 1 } } });
+  const [{ outcome } = {}] = worker.lateAnswers;
+  expect([outcome, service.notes]).toMatchObject([{ result: { leased: { offsets: [0] } } }, []]);
+  // The next leader is asked again, and has the same answer.
+  expect(worker.attempt(...valid('aeron.receive'))).toEqual(outcome);
   expect(Buffer.concat([...service.state.snapshot()]).includes('a secret value')).toBe(false);
 });
 
@@ -50,7 +56,7 @@ it('the empty note of a follower asks again, and the longest message becomes a d
   const value = Buffer.from(range(480_000).map((index) => index % 251));
   publish(value);
   client.call(...valid('aeron.join'));
-  const failed = take().messages.map(({ lease }) => ({ lease, error: 'bad' }));
+  const failed = take().messages;
   service.holdsNotes = true;
   take({ failed });
   for (let note = service.notes.shift(); note !== undefined; note = service.notes.shift()) {
@@ -62,6 +68,28 @@ it('the empty note of a follower asks again, and the longest message becomes a d
   expect(read({ topic: 'orders/billing/dead' }).runs.map(({ records }) => valueIn(records).equals(value))).toEqual([
     true,
   ]);
+});
+
+it.each([0, 3, 8])('a backlog comes in eight notes at once, of which %i reach the log before a failover', (count) => {
+  const { service, client, take } = start();
+  const record = encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(0), isPacked: false });
+  range(6).forEach(
+    () => void client.call(...valid('aeron.publish', { records: Buffer.concat(Array(1000).fill(record)) })),
+  );
+  service.holdsNotes = true;
+  const [ofLeader = [], ofFollower = []] = [true, false].map((isLeader) => {
+    service.isLeader = isLeader;
+    client.call(...valid('aeron.dropConsumer'));
+    service.logNotes();
+    client.call(...valid('aeron.join'));
+    return [...service.notes];
+  });
+  expect([ofLeader.length, ofFollower.length]).toEqual([8, 8]);
+  expect(Math.max(...ofLeader.map(({ length }) => length))).toBeLessThanOrEqual(16_352);
+  service.isLeader = true;
+  service.notes.splice(0, count, ...ofLeader.slice(0, count));
+  service.logNotes();
+  expect(range(3).flatMap(() => take({ count: 2000 }).messages.map(({ offset }) => offset))).toEqual(range(6000));
 });
 
 it('a note about a topic that was made anew is not used', () => {
@@ -94,7 +122,7 @@ it('at a low disk, a short command causes only a short note', () => {
   service.state.scalars.diskLevel = DISK_LOW;
   service.holdsNotes = true;
   client.call(...valid('aeron.join'));
-  expect(Buffer.concat(service.notes).length).toBeLessThan(1000);
+  expect(Buffer.concat(service.notes).length).toBeLessThan(1500);
 });
 
 it('whatever is damaged, verify names exactly the unreadable messages, and all others serve after their loss', () => {

@@ -20,7 +20,7 @@ const base = defineService({ version: 1, state: { rows: table<number>() } });
 
 const READ = { topic: '$events', from: 'start', maxLength: 1e6, only: null, reader: null, consumer: null, epoch: 0 };
 const readOf = (fields: object) => [2, 1, 'aeron.read', { ...READ, ...fields }];
-const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1 });
+const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1, host: '', pid: 1 });
 /** Each event is a batch of its own. */
 const eventsOf = (answer: unknown[] | undefined): unknown[] =>
   READ_RESULT.unpack(answer?.[2]).runs.map(

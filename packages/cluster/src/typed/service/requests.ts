@@ -73,6 +73,7 @@ import { answerBuiltIn, type QueryOrigin } from '../../topics/service/built-in-q
 import { applyStep } from '../../topics/service/feeding.ts';
 import { isNote, offerNotes, onNote } from '../../topics/service/leader-notes.ts';
 import { claimServiceTopics, createServiceTopics } from '../../topics/service/service-topics.ts';
+import { serveWorkers } from '../../topics/service/shared-work.ts';
 import { configureEvents } from '../../topics/service/topic-commands.ts';
 import { setTopicsTimer } from '../../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../../topics/service/waiting-readers.ts';
@@ -291,6 +292,9 @@ export class Requests {
 
   #endEntry(): void {
     if (!this.#isMigrating) {
+      if (this.#state.topics.dueWork.size > 0) {
+        serveWorkers(this.#dependencies);
+      }
       setTopicsTimer(this.#dependencies);
       this.#listener.onEntryEnd();
       this.#replies.flush();
@@ -368,7 +372,7 @@ export class Requests {
 
   /**
    * @param refused takes the place of running the command.
-   * @returns undefined for a late copy of a command that nobody waits for, and if the leader answers by itself.
+   * @returns undefined for a late copy of a command that nobody waits for.
    */
   #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
     const { id, callerId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
@@ -408,7 +412,7 @@ export class Requests {
     callers.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
     this.#replies.track(execution, name);
-    return execution.isAnswered ? undefined : outcome;
+    return outcome;
   }
 
   /** A publish that one leader has refused before the log can reach the next one, behind a later publish. */

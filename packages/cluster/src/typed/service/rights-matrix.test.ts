@@ -79,7 +79,8 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.consumers': READING,
   'aeron.locate': READING,
   'aeron.read': { ...READING, ...SINGLE },
-  'aeron.await': SHARED,
+  'aeron.await': SINGLE,
+  'aeron.receive': SHARED,
   'aeron.stop': { service: 'anybody' },
   'aeron.grants': { service: 'admin' },
   'aeron.callers': { service: 'admin' },
@@ -94,8 +95,10 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.publish': { topic: 'publish', myDead: 'nobody', events: 'nobody', myEventDead: 'nobody' },
   'aeron.acquire': { ...SINGLE, ...ON_DEAD_LETTERS },
   'aeron.commit': SINGLE,
+  'aeron.commitLate': SINGLE,
   'aeron.join': { ...NEW, ...SHARED },
   'aeron.take': SHARED,
+  'aeron.finish': SHARED,
   'aeron.redeliver': SHARED,
   'aeron.reset': { ...SINGLE, ...SHARED },
   'aeron.dropConsumer': { ...NEW, ...SINGLE },
@@ -107,7 +110,7 @@ const NEEDS: Record<BuiltInName, Needs> = {
     events: 'nobody',
   },
 };
-const REFUSED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'activate'];
+const REFUSED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'aeron.finish', 'activate'];
 
 interface Caller {
   /** By default, it has a key with the name `eve` and the role client. */
@@ -331,8 +334,11 @@ function prepare({ is = EVE, owner, grant, access = {}, service: code = plain }:
     member.call('place', null);
     for (const topic of ['orders', '$events']) {
       for (const [whose, maker] of Object.entries(makers)) {
-        maker.call(...valid('aeron.acquire', { topic, consumer: `${whose}Single` }));
-        maker.call(...valid('aeron.join', { topic, consumer: `${whose}Shared` }));
+        const single = { topic, consumer: `${whose}Single` };
+        const { epoch } = maker.call<{ epoch: number }>(...valid('aeron.acquire', single));
+        // The name is free, so that a wait for it is answered.
+        maker.call(...valid('aeron.commit', { ...single, epoch, offset: 0, isLast: true }));
+        maker.call(...valid('aeron.join', { topic, consumer: `${whose}Shared`, instance: 2 }));
       }
     }
     makers.their.call(...valid('aeron.acquire', SUBJECTS.theirsOnMyDead));
@@ -431,7 +437,7 @@ describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
     for (const each of ABOUT_THE_TOPIC.filter(({ need }) => !need.includes('useTheirs'))) {
       if (each.name === 'aeron.create') {
         check(prepare(caller, { hasTopic: false }), each, mayCreate ? 'ok' : 'FORBIDDEN');
-      } else if (each.name === 'aeron.await' && fulfils(ifMissing, each.need)) {
+      } else if (['aeron.await', 'aeron.receive'].includes(each.name) && fulfils(ifMissing, each.need)) {
         // A standby refuses each wait for a consumer before it looks for the topic.
         expectSame(each, observe(scene, each), { ...expectationOf(each, 'UNKNOWN_TOPIC'), standby: 'READ_ONLY' });
       } else {

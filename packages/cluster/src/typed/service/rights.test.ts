@@ -6,7 +6,7 @@ import { topicMembers } from '@aeron/services/topics/topic';
 import type { TopicLink } from '@aeron/services/topics/topic-link';
 import type { TopicOptions } from '@aeron/services/topics/topic-types';
 import type { BuiltInName } from '@aeron/services/wire/built-in-calls';
-import { READ_RESULT, TAKE_RESULT } from '@aeron/services/wire/results';
+import { READ_RESULT } from '@aeron/services/wire/results';
 import type { OpenedTopic, TopicRight } from '@aeron/services/wire/topic-values';
 import * as v from 'valibot';
 import { namesFor } from '../../topics/store/grants.ts';
@@ -19,7 +19,8 @@ import {
   TestService,
   textOf,
 } from './fixtures/test-service.ts';
-import { messageFor, valid } from './fixtures/valid-inputs.ts';
+import { TestWorker } from './fixtures/test-worker.ts';
+import { messageFor, recordWith, valid } from './fixtures/valid-inputs.ts';
 
 const EVENTS = { topic: '$events' };
 const DEAD = { topic: 'orders/billing/dead' };
@@ -47,6 +48,7 @@ function start(definition: Definition = plain, access: object = {}) {
   return { service, member, ann, bob, grant, revoke };
 }
 
+const workerOf = (client: TestClient, of = {}) => new TestWorker((name, input) => client.attempt(name, input), of);
 const lateCodesOf = ({ lateAnswers }: TestClient) => lateAnswers.map(({ outcome }) => codeOf(outcome));
 const namesOf = (rows: readonly { name: string }[]) => rows.map(({ name }) => name);
 const refusal = (code: string, text: RegExp) => ({ code, message: expect.stringMatching(text) });
@@ -125,11 +127,16 @@ describe('grants', () => {
 describe.each<[string, BuiltInName, object, TopicRight]>([
   ['a read', 'aeron.read', {}, 'read'],
   ['a read of dead letters', 'aeron.read', DEAD, 'read'],
-  ['a worker', 'aeron.await', {}, 'read'],
-  ['a worker', 'aeron.await', {}, 'consume'],
-  ['a worker', 'aeron.await', {}, 'share'],
+  ['a worker', 'aeron.receive', { instance: 2 }, 'read'],
+  ['a worker', 'aeron.receive', { instance: 2 }, 'consume'],
+  ['a worker', 'aeron.receive', { instance: 2 }, 'share'],
 ])('%s that waits in %s %j', (_, name, subject, right) => {
-  const wait = (client: TestClient) => [1, 2].map((reader) => client.attempt(...valid(name, { ...subject, reader })));
+  const wait = (client: TestClient): void => {
+    for (const call of name === 'aeron.receive' ? (['aeron.join', 'aeron.take'] as const) : []) {
+      client.call(...valid(call, subject));
+    }
+    [1, 2].forEach((reader) => void client.attempt(...valid(name, { ...subject, reader })));
+  };
   const lists = { read: ['bob'], consume: ['bob'], share: ['bob'] };
 
   it(`ends when ${right} is revoked, but not when another right is`, () => {
@@ -160,8 +167,8 @@ describe('dead letters', () => {
     const started = start();
     const { ann } = started;
     ann.call(...valid('aeron.publish'));
-    const { messages } = TAKE_RESULT.unpack(ann.call(...valid('aeron.take')));
-    ann.call(...valid('aeron.take', { failed: messages.map(({ lease }) => ({ lease, error: '' })) }));
+    const worker = workerOf(ann);
+    worker.take({ failed: worker.take().messages });
     return started;
   }
 
@@ -179,6 +186,31 @@ describe('dead letters', () => {
     ann.call(...valid('aeron.dropConsumer'));
     expect(codeOf(bob.attempt(...valid('aeron.join')))).toBe('FORBIDDEN');
   });
+});
+
+it('a handler may publish only where its caller may, and a refusal ends nothing', () => {
+  const { service, ann, bob, grant } = start();
+  grant('read', 'consume', 'share');
+  ann.call(...valid('aeron.publish'));
+  const [{ lease, id } = { lease: 0, id: 0 }] = workerOf(bob).take().messages;
+  const finish = (topic: string) =>
+    codeOf(bob.attempt(...valid('aeron.finish', { lease, id, outputs: [{ topic, records: recordWith({}) }] })));
+  const facts = () => [service.state.topics.get('orders').log.nextOffset, ann.call(...valid('aeron.consumers'))];
+  expect([finish('orders'), ...facts()]).toMatchObject(['FORBIDDEN', 1, [{ offset: 0 }]]);
+  grant('publish');
+  expect([finish(DEAD.topic), finish(EVENTS.topic)]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
+  expect([finish('orders'), finish('orders'), ...facts()]).toMatchObject(['ok', 'ok', 2, [{ offset: 1 }]]);
+});
+
+it("a caller gets neither the number nor the messages of another caller's worker", () => {
+  const { ann, bob, grant } = start();
+  grant('read', 'consume', 'share');
+  ann.call(...valid('aeron.publish'));
+  ann.call(...valid('aeron.take'));
+  expect(codeOf(bob.attempt(...valid('aeron.join')))).toBe('INVALID_INPUT');
+  bob.call(...valid('aeron.take', { isStopping: true }));
+  expect(bob.call(...valid('aeron.receive'))).toMatchObject({ leased: null, isUnknown: true });
+  expect(ann.call(...valid('aeron.receive'))).toMatchObject({ leased: { offsets: [0] } });
 });
 
 describe('events', () => {
@@ -217,19 +249,11 @@ describe('events', () => {
     const { ann, bob } = start(mine.allow('consumers', () => true));
     ann.call(...valid('aeron.join', EVENTS));
     ann.call('place', 'eve');
-    expect(bob.call(...valid('aeron.take', EVENTS))).toMatchObject({ messages: { length: 1 } });
-    const refused = TAKE_RESULT.unpack(bob.call(...valid('aeron.take', EVENTS)));
-    expect(refused).toMatchObject({
-      messages: [],
-      hidden: [],
-      refusal: refusal('FORBIDDEN', /consumer=billing caller=bob/),
-    });
-    bob.call(...valid('aeron.take', { ...EVENTS, count: 0, returned: refused.unread.map(({ lease }) => lease) }));
-    expect(ann.call(...valid('aeron.take', EVENTS))).toMatchObject({
-      messages: [],
-      hidden: { length: 1 },
-      hasMore: false,
-    });
+    const worker = workerOf(bob, EVENTS);
+    expect(worker.take().messages).toHaveLength(1);
+    expect(worker.take().outcome).toMatchObject(refusal('FORBIDDEN', /consumer=billing caller=bob/));
+    worker.take({ isStopping: true });
+    expect(workerOf(ann, EVENTS).take().leased).toMatchObject({ offsets: [0], hidden: [0], records: { length: 0 } });
   });
 
   it('show a caller only the consumers that it may use, while a topic shows all to its readers', () => {

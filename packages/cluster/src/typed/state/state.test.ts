@@ -66,9 +66,20 @@ function publish({ topics }: ServiceState, count: number): void {
     const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
     topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, moment);
     topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
-    const held = { isSentBack: false, offset: 0, keyHash: 7, count: 1, lease: 99, holder: 'shop', dueMs: 500 };
-    const deliveries = new Deliveries([{ ...held, length: 9, error: null, isReady: false, behind: [1, 9, 2, 9] }]);
-    const named = { owner: 'shop', hasOtherUsers: false, offset: 3, isReset: false };
+    const deliveries = new Deliveries(0, 1);
+    const row = deliveries.add(0, 7, 9, false);
+    const credit = { concurrency: 1, aheadCount: 0, runLength: 1, maxLength: 100, leaseMs: 500, clockMs: 4 };
+    deliveries.lineUp(row);
+    deliveries.put(row, 1, 1);
+    [1, 2].forEach((offset) => void deliveries.lineUp(deliveries.add(offset, 7, 9, false)));
+    deliveries.workers.join({ id: 8, caller: 'shop', host: 'a', pid: 2, sessionId: 9 });
+    for (const instance of deliveries.workers.instances.values()) {
+      const lease = { number: 99, instance, startMs: 4, untilMs: 500, ids: [0], heldCount: 1, extensions: undefined };
+      deliveries.workers.onTake(instance, { ...credit, received: 0, isStopping: false }, 9, 1);
+      deliveries.hold(row, lease);
+      deliveries.workers.addLease(lease);
+    }
+    const named = { owner: 'shop', hasOtherUsers: false, offset: 3 };
     topics.addConsumer(topic, {
       kind: 'shared',
       name: 'billing',
@@ -80,7 +91,8 @@ function publish({ topics }: ServiceState, count: number): void {
       deadOffset: 0,
       outline: new Outline(3),
       deadOutline: new Outline(0),
-      letterParts: [Uint8Array.of(1)],
+      letter: { id: 0, parts: [Uint8Array.of(1)] },
+      isAtLimit: false,
     });
     topics.notes.add({ owner: 'shop', topic: 't', consumer: 'billing' });
     topics.addConsumer(topic, {
@@ -89,7 +101,11 @@ function publish({ topics }: ServiceState, count: number): void {
       ...named,
       initialOffset: 0,
       epoch: 5,
+      firstEpoch: 1,
+      lateOffset: 0,
       instance: 6,
+      origin: { host: 'a', pid: 2 },
+      isReset: false,
       sessionId: 9,
     });
   }
@@ -234,7 +250,7 @@ describe('a snapshot', () => {
     for (const consumer of state.topics.get('t').consumers.values()) {
       consumer.offset++;
       if (consumer.kind === 'shared') {
-        consumer.deliveries.add({ isSentBack: false, offset: 3, length: 9 }, 7);
+        consumer.deliveries.lineUp(consumer.deliveries.add(3, 7, 9, false));
       }
     }
     publish(state, 10);
@@ -280,7 +296,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ebfaa5844a6b6ca6', 'ebfaa5844a6b6ca6']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['b6216981488d9be2', 'b6216981488d9be2']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

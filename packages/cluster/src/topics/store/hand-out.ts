@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Which worker gets which messages. These are pure rules. See ADR 268 and ADR 270.
+ *
+ * A worker that has left a credit gets one lease. Retries and suspects fill at most half of its places, so that healthy
+ * keys go on however many of those are due.
+ */
+import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REPEAT_LENGTH } from '@aeron/services/internal';
+import { type Deliveries, IS_DONE, IS_SENT_BACK, IS_SUSPECT } from './deliveries.ts';
+import { BEHIND, DELAYED, HELD, NONE, RETRY } from './message-table.ts';
+import { type Instance, type Lease, roomOf } from './workers.ts';
+
+/** Retries wait while so many messages wait for their dead letters, because each of those has its error. */
+const MAX_DYING_COUNT = 1000;
+/** The leader reads about this many blocks for one lease. */
+const MAX_BLOCK_COUNT = 48;
+
+/** What a hand-out needs from the topic. */
+export interface Supply {
+  readonly nowMs: number;
+  /** The messages that `takeIn` has at hand, and has room for. */
+  readonly unseenCount: number;
+  /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
+  takeIn(): number;
+  /** @returns whether the message is still stored. If it is not, it has been ended. */
+  keeps(row: number): boolean;
+  /** The same number for the messages that the leader will probably read together. */
+  blockOf(offset: number, isSentBack: boolean): number;
+  /** Counts the work for one step. */
+  mayGoOn(): boolean;
+  nextLease(): number;
+  onLease(lease: Lease, blockCount: number): void;
+}
+
+export function handOut(deliveries: Deliveries, supply: Supply): void {
+  const { table, workers } = deliveries;
+  let leftCount = workers.open.size;
+  for (const instance of workers.open) {
+    const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.suspects.dueMs);
+    if (supply.unseenCount === 0 && dueMs > supply.nowMs) {
+      return;
+    }
+    // Idle workers share a few messages evenly.
+    new Grant(deliveries, supply, instance).fill(Math.ceil((supply.unseenCount + table.ready.size) / leftCount--));
+    if (!supply.mayGoOn()) {
+      return;
+    }
+  }
+}
+
+/** Whether a message that has been taken in is due, and this worker could get it. */
+export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
+  return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
+}
+
+function nextRetryOf({ table: { suspects, retries }, dying }: Deliveries, instance: Instance, nowMs: number): number {
+  if (2 * instance.retryCount >= instance.credit.concurrency) {
+    return NONE;
+  }
+  if (instance.suspectCount === 0 && suspects.size > 0) {
+    return suspects.rows[0];
+  }
+  return retries.dueMs <= nowMs && dying.size < MAX_DYING_COUNT ? retries.rows[0] : NONE;
+}
+
+/** Makes one lease. */
+class Grant {
+  readonly #deliveries: Deliveries;
+  readonly #supply: Supply;
+  readonly #lease: Lease;
+  /** These come last in the lease. The leader may not read all of it, and they are scattered over the files. */
+  readonly #retryIds: number[] = [];
+  readonly #blocks = new Set<number>();
+  #lastBlock = Number.NaN;
+  #roomCount: number;
+  #roomLength: number;
+  /** How many more keys it gets. */
+  #keyCount = 0;
+  #isFirstStep = true;
+
+  constructor(deliveries: Deliveries, supply: Supply, instance: Instance) {
+    const { nowMs } = supply;
+    const { clockMs, leaseMs, maxLength } = instance.credit;
+    this.#deliveries = deliveries;
+    this.#supply = supply;
+    this.#roomCount = Math.min(roomOf(instance), MAX_TAKE_COUNT);
+    this.#roomLength = Math.min(maxLength, MAX_VALUE_LENGTH);
+    this.#lease = {
+      number: supply.nextLease(),
+      instance,
+      // The cluster's time is rounded down twice.
+      startMs: clockMs + Math.max(0, nowMs - (instance.takenMs ?? nowMs) - 1),
+      untilMs: nowMs + leaseMs,
+      ids: [],
+      heldCount: 0,
+      extensions: undefined,
+    };
+  }
+
+  fill(keyCount: number): void {
+    const lease = this.#lease;
+    const { instance } = lease;
+    const { workers } = this.#deliveries;
+    this.#keyCount = keyCount;
+    if (!instance.prefersNew) {
+      this.#addRetries();
+    }
+    this.#addRuns(this.#addReady());
+    this.#addUnseen();
+    if (instance.prefersNew) {
+      this.#addRetries();
+    }
+    if (lease.heldCount > 0) {
+      lease.ids.push(...this.#retryIds);
+      instance.prefersNew = this.#retryIds.length > 0;
+      instance.unreceived = lease;
+      workers.addLease(lease);
+      workers.review(instance);
+      this.#supply.onLease(lease, this.#blocks.size);
+    }
+  }
+
+  /** Each worker that is served gets a step, however little work is left for its consumer. */
+  #mayGoOn(): boolean {
+    const mayGoOn = this.#supply.mayGoOn() || this.#isFirstStep;
+    this.#isFirstStep = false;
+    return mayGoOn && this.#roomCount > 0;
+  }
+
+  #addRetries(): void {
+    const deliveries = this.#deliveries;
+    const { instance } = this.#lease;
+    const { nowMs } = this.#supply;
+    const { state, flags } = deliveries.table.columns;
+    let row = nextRetryOf(deliveries, instance, nowMs);
+    for (; row !== NONE && this.#mayGoOn(); row = nextRetryOf(deliveries, instance, nowMs)) {
+      if (state[row] === RETRY && flags[row] & IS_SUSPECT) {
+        deliveries.takeOut(row); // its wait is over, so it joins the suspects
+        deliveries.put(row, nowMs, nowMs);
+      } else if (this.#supply.keeps(row)) {
+        this.#give(row, 1, this.#retryIds);
+      }
+    }
+  }
+
+  /** @returns the rows that it has given. */
+  #addReady(): number[] {
+    const deliveries = this.#deliveries;
+    const { nowMs } = this.#supply;
+    const { ready, columns } = deliveries.table;
+    const rows: number[] = [];
+    while (ready.dueMs <= nowMs && this.#keyCount > 0 && this.#mayGoOn()) {
+      const row = ready.rows[0];
+      if (columns.state[row] === DELAYED) {
+        deliveries.takeOut(row);
+        deliveries.lineUp(row);
+        deliveries.put(row, columns.mark[row], nowMs);
+      } else if (this.#supply.keeps(row) && this.#give(row, 1, this.#lease.ids)) {
+        rows.push(row);
+      }
+    }
+    return rows;
+  }
+
+  /** The keys take turns, so the lease stays close to the order of the files. */
+  #addRuns(rows: number[]): void {
+    const { next, place, state, flags } = this.#deliveries.table.columns;
+    const { runLength } = this.#lease.instance.credit;
+    for (let at = 0; at < rows.length && this.#roomCount > 0; at++) {
+      const before = rows[at] as number;
+      const row = next[before];
+      const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_SUSPECT)) === 0;
+      if (
+        mayFollow &&
+        place[before] < runLength &&
+        this.#mayGoOn() &&
+        this.#give(row, place[before] + 1, this.#lease.ids)
+      ) {
+        rows.push(row);
+      }
+    }
+  }
+
+  #addUnseen(): void {
+    const deliveries = this.#deliveries;
+    const supply = this.#supply;
+    const { number, ids, instance } = this.#lease;
+    const { nowMs } = supply;
+    // A delayed message that is due must get its place in its key before the newer ones do.
+    while (supply.unseenCount > 0 && deliveries.table.ready.dueMs > nowMs && this.#keyCount > 0 && this.#mayGoOn()) {
+      const row = supply.takeIn();
+      if (row === NONE) {
+        continue;
+      }
+      const { mark, state, place, flags, failureCount } = deliveries.table.columns;
+      if (mark[row] > nowMs) {
+        deliveries.delay(row, mark[row]);
+        continue;
+      }
+      const before = deliveries.lineUp(row);
+      if (before === NONE) {
+        if (!this.#give(row, 1, ids)) {
+          deliveries.put(row, nowMs, nowMs);
+        }
+      } else if (state[before] === HELD && mark[before] === number && place[before] < instance.credit.runLength) {
+        if (failureCount[before] === 0 && (flags[before] & IS_SUSPECT) === 0) {
+          this.#give(row, place[before] + 1, ids);
+        }
+      }
+    }
+  }
+
+  /** @returns false if the lease is full. Its first message always fits. */
+  #give(row: number, placeInRun: number, ids: number[]): boolean {
+    const { id, offset, length, mark, reason, flags, place } = this.#deliveries.table.columns;
+    const lease = this.#lease;
+    const block = this.#supply.blockOf(offset[row], (flags[row] & IS_SENT_BACK) !== 0);
+    const isFar = block !== this.#lastBlock && this.#blocks.add(block).size > MAX_BLOCK_COUNT;
+    this.#lastBlock = block;
+    this.#roomLength -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REPEAT_LENGTH : 0);
+    if (isFar || (this.#roomLength < 0 && lease.heldCount > 0)) {
+      this.#roomCount = 0;
+      return false;
+    }
+    this.#deliveries.hold(row, lease);
+    place[row] = placeInRun;
+    ids.push(id[row]);
+    lease.heldCount++;
+    this.#roomCount--;
+    this.#keyCount -= placeInRun === 1 && ids === lease.ids ? 1 : 0;
+    return true;
+  }
+}

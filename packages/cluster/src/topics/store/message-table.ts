@@ -1,0 +1,427 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The memory of `Deliveries`: one row for each message that a shared consumer has taken in, and has not ended. Rows are
+ * in typed arrays, so that a million of them fit 70 MiB. They are in the order of their ids. See ADR 270.
+ *
+ * The numbers of rows differ between the members, and change in `append`. Nothing replicated may depend on them.
+ */
+
+import { mix } from '@aeron/core/internal';
+import { NO_KEY } from '@aeron/services/internal';
+
+export const NONE = -1;
+/** The columns, a place in a queue, and a slot and a half for the key. */
+export const ROW_LENGTH = 68;
+
+/** The states of a row. Snapshots have these numbers. */
+export const ENDED = 0;
+/** It waits for its time, and is not in the line of its key yet. */
+export const DELAYED = 1;
+export const BEHIND = 2;
+export const READY = 3;
+export const RETRY = 4;
+export const SUSPECT = 5;
+export const HELD = 6;
+export const DYING = 7;
+
+/** A small table doubles when it grows. A large one grows by an eighth. */
+const DOUBLING_COUNT = 8192;
+const MIN_SPARE_COUNT = 16;
+const TWO_POW_32 = 2 ** 32;
+
+/** A typed array that is never read beyond its end. */
+interface Column {
+  // biome-ignore lint/suspicious/noExplicitAny: with `number`, each read would be `number | undefined`
+  [row: number]: any;
+  readonly length: number;
+  slice(start: number, end: number): Column;
+  fill(value: number): Column;
+}
+
+/** A row in a snapshot. */
+export type StoredRow = readonly [
+  id: number,
+  offset: number,
+  key: number,
+  length: number,
+  mark: number,
+  deliveryCount: number,
+  failureCount: number,
+  next: number,
+  state: number,
+  flags: number,
+  reason: number,
+  error: number,
+];
+
+class Columns {
+  /** These four never change. */
+  readonly id: Column;
+  readonly offset: Column;
+  readonly key: Column;
+  readonly length: Column;
+  /** The queues are in its order. See `Deliveries` for its meaning. */
+  readonly mark: Column;
+  readonly deliveryCount: Column;
+  readonly failureCount: Column;
+  /** The row of the next message of its key. */
+  readonly next: Column;
+  /** Its place in its queue. While a lease is made, its place in its run. */
+  readonly place: Column;
+  readonly state: Column;
+  readonly flags: Column;
+  readonly reason: Column;
+  readonly error: Column;
+
+  /** @param original makes it a copy, which shares the columns that never change, and has no places. */
+  constructor(capacity: number, original?: Columns) {
+    this.id = original?.id ?? new Float64Array(capacity);
+    this.offset = original?.offset ?? new Float64Array(capacity);
+    this.key = original?.key ?? new Float64Array(capacity);
+    this.length = original?.length ?? new Uint32Array(capacity);
+    this.mark = original?.mark.slice(0, capacity) ?? new Float64Array(capacity);
+    this.deliveryCount = original?.deliveryCount.slice(0, capacity) ?? new Uint32Array(capacity);
+    this.failureCount = original?.failureCount.slice(0, capacity) ?? new Uint32Array(capacity);
+    this.next = original?.next.slice(0, capacity) ?? new Int32Array(capacity);
+    this.place = new Int32Array(original === undefined ? capacity : 0);
+    this.state = original?.state.slice(0, capacity) ?? new Uint8Array(capacity);
+    this.flags = original?.flags.slice(0, capacity) ?? new Uint8Array(capacity);
+    this.reason = original?.reason.slice(0, capacity) ?? new Uint8Array(capacity);
+    this.error = original?.error.slice(0, capacity) ?? new Uint8Array(capacity);
+  }
+}
+
+/** A binary heap of rows, by their marks and then their ids. */
+class RowQueue {
+  size = 0;
+  rows: Column = new Int32Array(0);
+  readonly #table: MessageTable;
+
+  constructor(table: MessageTable) {
+    this.#table = table;
+  }
+
+  /** The lowest mark; Infinity if it is empty. */
+  get dueMs(): number {
+    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#table.columns.mark[this.rows[0]];
+  }
+
+  push(row: number): void {
+    if (this.size === this.rows.length) {
+      this.resize();
+    }
+    this.#settle(row, this.size++);
+  }
+
+  remove(row: number): void {
+    const last = this.rows[--this.size];
+    if (last !== row) {
+      this.#settle(last, this.#table.columns.place[row]);
+    }
+  }
+
+  resize(): void {
+    const rows = new Int32Array(capacityFor(this.size));
+    rows.set(this.rows.slice(0, this.size));
+    this.rows = rows;
+  }
+
+  /** Puts the row into a free place, and moves it up or down from there. */
+  #settle(row: number, free: number): void {
+    const { rows, size } = this;
+    const { mark, place } = this.#table.columns;
+    let at = free;
+    for (let parent = (at - 1) >> 1; at > 0 && isBefore(mark, row, rows[parent]); parent = (at - 1) >> 1) {
+      rows[at] = rows[parent];
+      place[rows[at]] = at;
+      at = parent;
+    }
+    for (let child = 2 * at + 1; child < size; child = 2 * at + 1) {
+      child += child + 1 < size && isBefore(mark, rows[child + 1], rows[child]) ? 1 : 0;
+      if (!isBefore(mark, rows[child], row)) {
+        break;
+      }
+      rows[at] = rows[child];
+      place[rows[at]] = at;
+      at = child;
+    }
+    rows[at] = row;
+    place[row] = at;
+  }
+}
+
+function isBefore(mark: Column, first: number, second: number): boolean {
+  return mark[first] < mark[second] || (mark[first] === mark[second] && first < second);
+}
+
+export class MessageTable {
+  columns: Columns;
+  /** The rows that have not ended. */
+  count = 0;
+  /** All rows from here on are unused. */
+  end = 0;
+  /** A cache of `Deliveries`: no row before it has a message of the topic. */
+  oldest = 0;
+  readonly ready = new RowQueue(this);
+  readonly retries = new RowQueue(this);
+  readonly suspects = new RowQueue(this);
+  /** A hash table of the last row of each key. A row that has ended keeps its slot until the next compaction. */
+  #slots: Column;
+  /** Whether a snapshot reads the columns that never change. */
+  #isShared = false;
+  #lastFound = 0;
+  readonly #seed: number;
+
+  /** @param seed must be secret, or a publisher could choose keys that share a slot. */
+  constructor(seed: number, count = 0) {
+    this.#seed = seed;
+    this.columns = new Columns(capacityFor(count));
+    this.#slots = slotsFor(this.columns);
+  }
+
+  /** @returns a row that is in no queue, and in no line of a key. */
+  append(id: number, offset: number, key: number, length: number): number {
+    if (this.end === this.columns.id.length) {
+      this.#compact();
+    }
+    const { columns } = this;
+    const row = this.end++;
+    columns.id[row] = id;
+    columns.offset[row] = offset;
+    columns.key[row] = key;
+    columns.length[row] = length;
+    columns.mark[row] = 0;
+    columns.deliveryCount[row] = 0;
+    columns.failureCount[row] = 0;
+    columns.next[row] = NONE;
+    columns.state[row] = BEHIND;
+    columns.flags[row] = 0;
+    columns.reason[row] = 0;
+    columns.error[row] = 0;
+    this.count++;
+    return row;
+  }
+
+  /** Puts a row at the end of the line of its key. @returns the row before it. */
+  lineUp(row: number): number {
+    const { key, next, state } = this.columns;
+    if (key[row] === NO_KEY) {
+      return NONE;
+    }
+    const slots = this.#slots;
+    let slot = (mix(mix(this.#seed, key[row] >>> 0), key[row] / TWO_POW_32) >>> 1) % slots.length;
+    while (slots[slot] !== NONE && key[slots[slot]] !== key[row]) {
+      slot = slot + 1 === slots.length ? 0 : slot + 1;
+    }
+    const last = slots[slot];
+    slots[slot] = row;
+    if (last === NONE || state[last] === ENDED) {
+      return NONE;
+    }
+    next[last] = row;
+    return last;
+  }
+
+  queueOf(row: number): RowQueue | undefined {
+    const state = this.columns.state[row];
+    return state === READY || state === DELAYED
+      ? this.ready
+      : state === RETRY
+        ? this.retries
+        : state === SUSPECT
+          ? this.suspects
+          : undefined;
+  }
+
+  /** @returns NONE if that message has ended. */
+  find(id: number): number {
+    const { id: ids, state } = this.columns;
+    // Most reports name neighbours.
+    const row = this.#lastFound + 1 < this.end && ids[this.#lastFound + 1] === id ? this.#lastFound + 1 : this.from(id);
+    this.#lastFound = row;
+    return row < this.end && ids[row] === id && state[row] !== ENDED ? row : NONE;
+  }
+
+  /** The first row with this id or a higher one, which may have ended; otherwise `end`. */
+  from(id: number): number {
+    const ids = this.columns.id;
+    let low = 0;
+    for (let high = this.end; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (ids[middle] < id) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** Gives back the memory of many rows that have ended. */
+  shrink(): void {
+    if (this.columns.id.length > 2 * capacityFor(this.count)) {
+      this.#compact();
+    }
+  }
+
+  /** The rows as they are now. Each `next` counts only the rows that have not ended, as it does after `load`. */
+  frozen(): Iterable<StoredRow> {
+    this.#isShared = true;
+    return storedRowsOf(new Columns(this.end, this.columns));
+  }
+
+  /** Adds the next row of a snapshot. The table must have been made for all of them. */
+  load([id, offset, key, length, mark, deliveryCount, failureCount, next, state, ...bytes]: StoredRow): void {
+    const row = this.append(id, offset, key, length);
+    const { columns } = this;
+    columns.mark[row] = mark;
+    columns.deliveryCount[row] = deliveryCount;
+    columns.failureCount[row] = failureCount;
+    columns.next[row] = next;
+    columns.state[row] = state;
+    [columns.flags[row], columns.reason[row], columns.error[row]] = bytes;
+    this.queueOf(row)?.push(row);
+    this.#index(row);
+  }
+
+  #compact(): void {
+    const from = this.columns;
+    const wanted = capacityFor(this.count);
+    const fits = 2 * from.id.length >= this.count + wanted && from.id.length <= 2 * wanted;
+    const to = fits && !this.#isShared ? from : new Columns(wanted);
+    // The slots are filled anew below. Until then they have the new number of each row.
+    const moved = this.#slots;
+    const end = numberRows(from.state, this.end, moved);
+    for (const name of Object.keys(to) as (keyof Columns)[]) {
+      moveRows(from[name], to[name], moved, this.end);
+    }
+    renumber(to.next, end, moved);
+    for (const queue of [this.ready, this.retries, this.suspects]) {
+      renumber(queue.rows, queue.size, moved);
+      if (queue.rows.length > 2 * capacityFor(queue.size)) {
+        queue.resize();
+      }
+    }
+    this.columns = to;
+    this.end = end;
+    this.oldest = 0;
+    this.#isShared = false;
+    this.#slots = to === from ? moved.fill(NONE) : slotsFor(to);
+    this.#indexAll();
+  }
+
+  #indexAll(): void {
+    for (let row = 0; row < this.end; row++) {
+      this.#index(row);
+    }
+  }
+
+  #index(row: number): void {
+    const { next, state } = this.columns;
+    if (next[row] === NONE && state[row] !== DELAYED) {
+      this.lineUp(row);
+    }
+  }
+}
+
+/** Numbers the rows that have not ended. The others get NONE. @returns how many are left. */
+function numberRows(state: Column, end: number, numbers: Column): number {
+  let count = 0;
+  for (let row = 0; row < end; row++) {
+    numbers[row] = state[row] === ENDED ? NONE : count++;
+  }
+  return count;
+}
+
+function moveRows(from: Column, to: Column, numbers: Column, end: number): void {
+  for (let row = 0; row < end; row++) {
+    if (numbers[row] !== NONE) {
+      to[numbers[row]] = from[row];
+    }
+  }
+}
+
+function renumber(rows: Column, count: number, numbers: Column): void {
+  for (let at = 0; at < count; at++) {
+    rows[at] = rows[at] === NONE ? NONE : numbers[rows[at]];
+  }
+}
+
+function capacityFor(count: number): number {
+  return count + Math.max(count >>> 3, Math.min(count, DOUBLING_COUNT)) + MIN_SPARE_COUNT;
+}
+
+function slotsFor({ id: { length } }: Columns): Column {
+  return new Int32Array(length + (length >>> 1)).fill(NONE);
+}
+
+function* storedRowsOf(columns: Columns): Generator<StoredRow> {
+  const { id, offset, key, length, mark, deliveryCount, failureCount, next, state, flags, reason, error } = columns;
+  const numbers: Column = new Int32Array(state.length);
+  numberRows(state, state.length, numbers);
+  for (let row = 0; row < state.length; row++) {
+    if (state[row] !== ENDED) {
+      const counts = [deliveryCount[row], failureCount[row], next[row] === NONE ? NONE : numbers[next[row]]] as const;
+      yield [
+        id[row],
+        offset[row],
+        key[row],
+        length[row],
+        mark[row],
+        ...counts,
+        state[row],
+        flags[row],
+        reason[row],
+        error[row],
+      ];
+    }
+  }
+}
+
+/** The last errors of waiting messages. Most have the same few texts, so a row has only a number. */
+export class ErrorTexts {
+  memoryLength = 0;
+  /** By number. The number 0 stands for no text. */
+  readonly #entries: ({ readonly text: string; count: number } | null)[] = [null];
+
+  constructor(entries: ReturnType<ErrorTexts['stored']> = []) {
+    for (const entry of entries) {
+      this.#entries.push(entry && { text: entry[0], count: entry[1] });
+      this.memoryLength += entry === null ? 0 : lengthOfText(entry[0]);
+    }
+  }
+
+  stored(): (readonly [text: string, count: number] | null)[] {
+    return this.#entries.slice(1).map((entry) => entry && [entry.text, entry.count]);
+  }
+
+  textOf(number: number): string | undefined {
+    return this.#entries[number]?.text;
+  }
+
+  /** @returns 0 if the text is new, and there is no room for it. */
+  add(text: string, mayGrow: boolean): number {
+    const entries = this.#entries;
+    const known = entries.findIndex((entry) => entry?.text === text);
+    const free = entries.indexOf(null, 1);
+    const number = known >= 0 ? known : free >= 0 ? free : entries.length;
+    if (known < 0 && (!mayGrow || number > 0xff)) {
+      return 0;
+    }
+    this.memoryLength += known < 0 ? lengthOfText(text) : 0;
+    entries[number] = { text, count: (entries[number]?.count ?? 0) + 1 };
+    return number;
+  }
+
+  remove(number: number): void {
+    const entry = this.#entries[number];
+    if (entry && --entry.count === 0) {
+      this.memoryLength -= lengthOfText(entry.text);
+      this.#entries[number] = null;
+    }
+  }
+}
+
+export function lengthOfText({ length }: string): number {
+  return 64 + 2 * length;
+}

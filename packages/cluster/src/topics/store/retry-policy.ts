@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The defaults for the retry options of a shared consumer. None of them overrides a given option. See ADR 269. */
+import type { RetryPolicy } from '@aeron/services/internal';
+
+const DEFAULT_DELIVERIES = 5;
+const DEFAULT_BACKOFF_MS = 1000;
+const DEFAULT_MAX_BACKOFF_MS = 300_000;
+/** The default of the longest wait lets any first wait double four times. */
+const DEFAULT_GROWTH = 16;
+const JITTER = 1.25;
+
+export type Waits = Omit<RetryPolicy, 'maxDeliveries'>;
+
+export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
+  return maxDeliveries ?? DEFAULT_DELIVERIES;
+}
+
+/**
+ * The wait after so many failures. It is up to a quarter longer than its step, and stays within the options.
+ *
+ * @param chance from 0 to 1.
+ */
+export function backoffMsOf({ backoffMs, maxBackoffMs }: Waits, failureCount: number, chance: number): number {
+  const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;
+  const maxMs = maxBackoffMs ?? Math.max(DEFAULT_MAX_BACKOFF_MS, DEFAULT_GROWTH * firstMs);
+  const highMs = Math.min(JITTER * firstMs * 2 ** Math.min(failureCount - 1, 50), maxMs);
+  const lowMs = Math.max(highMs / JITTER, Math.min(firstMs, maxMs));
+  return Math.round(lowMs + chance * (highMs - lowMs));
+}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The workers of a shared consumer, and their leases. Being connected, having a credit and holding a lease are three
+ * facts, each of which can end without the others. See ADR 268.
+ */
+import type { Credit, InstanceOrigin } from '@aeron/services/internal';
+
+/** What the heap needs for a worker, a lease, a message in a lease, and its extension. */
+const INSTANCE_LENGTH = 768;
+const LEASE_LENGTH = 192;
+const HELD_LENGTH = 16;
+const EXTENSION_LENGTH = 64;
+const NO_CREDIT: Credit = { concurrency: 0, aheadCount: 0, runLength: 1, maxLength: 0, leaseMs: 0, clockMs: 0 };
+
+export interface Instance extends InstanceOrigin {
+  readonly id: number;
+  readonly caller: string;
+  /** Null when the session has ended. The worker may still run, so it keeps its leases. */
+  sessionId: number | null;
+  credit: Credit;
+  /** The time of its last take, which has renewed all its leases. Null if it has to send one before it gets more. */
+  takenMs: number | null;
+  /** It holds its messages at least until then. */
+  untilMs: number;
+  isStopping: boolean;
+  /** Whether new messages come first in its next lease. They take turns with retries. */
+  prefersNew: boolean;
+  /** The lease that it has not confirmed. It gets no other before that. */
+  unreceived: Lease | undefined;
+  readonly leases: Set<Lease>;
+  heldCount: number;
+  /** Of those, the ones that have failed before or are suspects, and the suspects alone. */
+  retryCount: number;
+  suspectCount: number;
+}
+
+export interface Lease {
+  readonly number: number;
+  readonly instance: Instance;
+  /** Its start, by the clock of the worker. */
+  readonly startMs: number;
+  readonly untilMs: number;
+  /** It may also have ids that it no longer holds. */
+  ids: number[];
+  heldCount: number;
+  /** The later ends of some of its messages. */
+  extensions: Map<number, number> | undefined;
+}
+
+export type StoredInstance = ReturnType<Workers['stored']>[number];
+
+export class Workers {
+  readonly instances = new Map<number, Instance>();
+  readonly leases = new Map<number, Lease>();
+  /** The instances that can get a lease now, the longest waiting first. */
+  readonly open = new Set<Instance>();
+  heldCount = 0;
+  extensionCount = 0;
+
+  constructor(rows: readonly StoredInstance[] = []) {
+    for (const { leases, unreceived, openAt: _, ...fields } of rows) {
+      const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), heldCount: 0 };
+      this.instances.set(instance.id, instance);
+      for (const { extensions, ...lease } of leases) {
+        this.addLease({ ...lease, instance, heldCount: lease.ids.length, extensions: new Map(extensions) });
+        this.extensionCount += extensions.length;
+      }
+      instance.unreceived = this.leases.get(unreceived);
+    }
+    for (const { id } of rows.filter(({ openAt }) => openAt >= 0).sort((a, b) => a.openAt - b.openAt)) {
+      this.open.add(this.instances.get(id) as Instance);
+    }
+  }
+
+  /** An estimate that is the same on all members. */
+  get memoryLength(): number {
+    const { instances, leases, heldCount, extensionCount } = this;
+    const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * heldCount + EXTENSION_LENGTH * extensionCount;
+    return INSTANCE_LENGTH * instances.size + leasesLength;
+  }
+
+  /** @param idsOf the ids that a lease still holds. */
+  stored(idsOf: (lease: Lease) => number[]) {
+    const places = new Map(Array.from(this.open, (instance, at) => [instance, at]));
+    return Array.from(this.instances.values(), (instance) => {
+      const { id, caller, host, pid, sessionId, takenMs, untilMs, isStopping, prefersNew } = instance;
+      return {
+        id,
+        caller,
+        host,
+        pid,
+        sessionId,
+        takenMs,
+        untilMs,
+        isStopping,
+        prefersNew,
+        credit: creditOf(instance.credit),
+        retryCount: instance.retryCount,
+        suspectCount: instance.suspectCount,
+        unreceived: instance.unreceived?.number ?? 0,
+        openAt: places.get(instance) ?? -1,
+        leases: Array.from(instance.leases, (lease) => ({
+          number: lease.number,
+          startMs: lease.startMs,
+          untilMs: lease.untilMs,
+          ids: idsOf(lease),
+          extensions: [...(lease.extensions ?? [])],
+        })),
+      };
+    });
+  }
+
+  /** @returns undefined also if the id is that of another caller's worker. */
+  find(id: number, caller: string): Instance | undefined {
+    const instance = this.instances.get(id);
+    return instance?.caller === caller ? instance : undefined;
+  }
+
+  join({ id, caller, host, pid, sessionId }: Pick<Instance, 'id' | 'caller' | 'host' | 'pid' | 'sessionId'>): void {
+    this.instances.set(id, {
+      id,
+      caller,
+      host,
+      pid,
+      sessionId,
+      credit: NO_CREDIT,
+      takenMs: null,
+      untilMs: 0,
+      isStopping: false,
+      prefersNew: false,
+      unreceived: undefined,
+      leases: new Set(),
+      heldCount: 0,
+      retryCount: 0,
+      suspectCount: 0,
+    });
+  }
+
+  /** A take renews all leases of the worker, and replaces its credit. */
+  onTake(
+    instance: Instance,
+    take: Credit & { received: number; isStopping: boolean },
+    sessionId: number,
+    nowMs: number,
+  ): void {
+    instance.sessionId = sessionId;
+    instance.credit = creditOf(take);
+    instance.takenMs = nowMs;
+    instance.untilMs = Math.max(instance.untilMs, nowMs + take.leaseMs);
+    instance.isStopping ||= take.isStopping;
+    if (instance.unreceived?.number === take.received) {
+      instance.unreceived = undefined;
+    }
+  }
+
+  onSessionClose(sessionId: number): void {
+    for (const instance of this.instances.values()) {
+      if (instance.sessionId === sessionId) {
+        instance.sessionId = null;
+        instance.takenMs = null;
+        this.review(instance);
+      }
+    }
+  }
+
+  addLease(lease: Lease): void {
+    this.leases.set(lease.number, lease);
+    lease.instance.leases.add(lease);
+    lease.instance.heldCount += lease.heldCount;
+    this.heldCount += lease.heldCount;
+  }
+
+  /** One message leaves a lease. */
+  release(lease: Lease, id: number): void {
+    const { instance } = lease;
+    this.heldCount--;
+    this.extensionCount -= lease.extensions?.delete(id) ? 1 : 0;
+    instance.heldCount--;
+    if (--lease.heldCount === 0) {
+      this.leases.delete(lease.number);
+      instance.leases.delete(lease);
+      instance.unreceived = instance.unreceived === lease ? undefined : instance.unreceived;
+    }
+  }
+
+  extend(lease: Lease, id: number, untilMs: number): void {
+    lease.extensions ??= new Map();
+    this.extensionCount += lease.extensions.has(id) ? 0 : 1;
+    lease.extensions.set(id, Math.max(untilMs, lease.extensions.get(id) ?? 0));
+  }
+
+  /** Call it after each change of an instance. It forgets one that has gone and holds nothing. */
+  review(instance: Instance): void {
+    const { isStopping, sessionId, takenMs, unreceived, heldCount } = instance;
+    if (!isStopping && takenMs !== null && unreceived === undefined && roomOf(instance) > 0) {
+      this.open.add(instance);
+    } else {
+      this.open.delete(instance);
+    }
+    if (heldCount === 0 && (isStopping || sessionId === null)) {
+      this.instances.delete(instance.id);
+    }
+  }
+}
+
+export function roomOf({ credit, heldCount }: Instance): number {
+  return credit.concurrency + credit.aheadCount - heldCount;
+}
+
+function creditOf({ concurrency, aheadCount, runLength, maxLength, leaseMs, clockMs }: Credit): Credit {
+  return { concurrency, aheadCount, runLength, maxLength, leaseMs, clockMs };
+}

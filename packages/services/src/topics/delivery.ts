@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One message at a worker: what the worker knows of it, and what its handler can do with it. */
+
+import type { Duration } from '@aeron/core/portable';
+import { invalid } from '../session/calls.ts';
+import { CallError, messageOf } from '../wire/call-error.ts';
+import { MAX_RECORD_LENGTH } from '../wire/records.ts';
+import {
+  type FailedMessage,
+  MAX_ERROR_LENGTH,
+  MAX_OUTPUT_COUNT,
+  type Repeat,
+  type RepeatReason,
+} from '../wire/work-values.ts';
+import type { MessageOptions } from './messages.ts';
+import { boundedMs, timeMsOf } from './topic-link.ts';
+
+/** A long message must leave room for its causes. */
+const MAX_CAUSE_LENGTH = 300;
+const MAX_CAUSE_COUNT = 6;
+
+/** The options of a handler's `publish`. It needs no `id`, because it takes effect once. */
+export type OutputOptions = Omit<MessageOptions, 'id'>;
+
+/** What a worker's message has besides its contents. */
+export interface Delivered {
+  /** 1 for the first delivery. */
+  readonly deliveryCount: number;
+  /** Why it comes again; undefined if it comes for the first time. */
+  readonly repeatReason: RepeatReason | undefined;
+  /**
+   * Fires when the deadline passes, or when the worker can't be sure to hold the message any more. From then on,
+   * another worker can get the message and its key.
+   */
+  readonly signal: AbortSignal;
+  /**
+   * Moves the deadline to this long from now; by default, to the worker's `deadline`.
+   *
+   * @throws CallError FENCED if the deadline has passed already.
+   */
+  extend(duration?: Duration): Promise<void>;
+  /**
+   * Makes this delivery fail when the handler ends, and chooses the next one: `return message.retry('30s')`. It counts
+   * towards `maxDeliveries`.
+   *
+   * @param when a wait or a time, which `maxBackoff` does not limit. Default: the back-off.
+   * @param error is reported, and stays with a dead letter.
+   */
+  retry(when?: Duration | Date, error?: unknown): void;
+  /** Makes the message a dead letter when the handler ends, without further attempts: `return message.fail(error)`. */
+  fail(error: unknown): void;
+  /**
+   * Publishes a message in the same step in which this one is done. So it is stored once, however often the handler
+   * runs, and not at all if the handler fails.
+   *
+   * @param topic one that the same client has opened.
+   * @throws CallError INVALID_INPUT.
+   */
+  publish<Input>(topic: { publish(value: Input): unknown }, value: NoInfer<Input>, options?: OutputOptions): void;
+}
+
+/** A delivery that has not succeeded. */
+export interface FailedDelivery {
+  readonly offset: number;
+  readonly key: string | undefined;
+  readonly deliveryCount: number;
+  readonly reason: RepeatReason;
+  /** Whether it becomes a dead letter. */
+  readonly isLast: boolean;
+}
+
+/** What the messages of one lease share. */
+export interface Batch {
+  readonly lease: number;
+  readonly records: Buffer;
+  readonly maxDeliveries: number;
+  readonly arrivedMs: number;
+  /** The lease lasts at least until then. */
+  readonly endMs: number;
+}
+
+/** What a delivery needs from its worker. */
+export interface DeliveryHost {
+  extend(holding: Holding, duration: Duration | undefined): Promise<void>;
+  outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Buffer };
+  epochMs(): number;
+}
+
+/** A message that a worker holds. */
+export class Holding {
+  readonly batch: Batch;
+  readonly id: number;
+  readonly offset: number;
+  readonly timeMs: number;
+  /** The position of its record; -1 for an event that the caller may not see. */
+  readonly start: number;
+  /** The handler of an `overdue` message still runs, but the worker has given the message up. */
+  state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
+  repeat: Repeat | undefined;
+  /** The next message of its key. It is queued when this one is done. */
+  follower: Holding | undefined;
+  /** Whether the message before it has been reported by a take, or still has to be. */
+  followsPlainDone = false;
+  deadlineMs = 0;
+  /** The end of its lease, unless a take has renewed that. */
+  coveredMs: number;
+  /** What the handler has chosen with `retry` or `fail`. */
+  choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
+  /** The records that the handler has published, by topic. */
+  outputs: Map<string, Buffer[]> | undefined;
+  outputLength = 0;
+  #abort: AbortController | undefined;
+
+  constructor(batch: Batch, id: number, offset: number, timeMs: number, start: number) {
+    this.batch = batch;
+    this.id = id;
+    this.offset = offset;
+    this.timeMs = timeMs;
+    this.start = start;
+    this.coveredMs = batch.endMs;
+  }
+
+  /** It is made on demand, because few handlers ask for it. */
+  get abort(): AbortController {
+    this.#abort ??= new AbortController();
+    return this.#abort;
+  }
+
+  get deliveryCount(): number {
+    return this.repeat?.deliveryCount ?? 1;
+  }
+
+  get isLast(): boolean {
+    return this.repeat?.isLast ?? this.batch.maxDeliveries === 1;
+  }
+}
+
+/** The functions are made on demand, so that a handler can destructure them, and the others do not pay for that. */
+export class Delivery implements Delivered {
+  readonly deliveryCount: number;
+  readonly repeatReason: RepeatReason | undefined;
+  readonly #holding: Holding;
+  readonly #host: DeliveryHost;
+
+  constructor(holding: Holding, host: DeliveryHost) {
+    this.deliveryCount = holding.deliveryCount;
+    this.repeatReason = holding.repeat?.reason;
+    this.#holding = holding;
+    this.#host = host;
+  }
+
+  get signal(): AbortSignal {
+    return this.#holding.abort.signal;
+  }
+
+  get extend(): Delivered['extend'] {
+    return (duration) => this.#host.extend(this.#holding, duration);
+  }
+
+  get retry(): Delivered['retry'] {
+    return (when, error = new Error('the handler has asked for another attempt')) => {
+      const wait = typeof when === 'object' ? Math.max(0, timeMsOf('when', when) - this.#host.epochMs()) : when;
+      this.#open('retry').choice = { next: wait === undefined ? null : boundedMs('when', wait, 0), error };
+    };
+  }
+
+  get fail(): Delivered['fail'] {
+    return (error) => {
+      this.#open('fail').choice = { next: 'never', error };
+    };
+  }
+
+  get publish(): Delivered['publish'] {
+    return (target, value, options = {}) => {
+      const holding = this.#open('publish');
+      const { topic, record } = this.#host.outputOf(target, value, options);
+      const outputs = holding.outputs ?? new Map<string, Buffer[]>();
+      const records = outputs.get(topic) ?? [];
+      const length = holding.outputLength + record.length;
+      if (length > MAX_RECORD_LENGTH || (records.length === 0 && outputs.size === MAX_OUTPUT_COUNT)) {
+        const limits = `maxLength=${MAX_RECORD_LENGTH} maxTopicCount=${MAX_OUTPUT_COUNT}`;
+        throw invalid(`one handler publishes too much: length=${length} ${limits}`);
+      }
+      records.push(record);
+      holding.outputs = outputs.set(topic, records);
+      holding.outputLength = length;
+    };
+  }
+
+  #open(call: string): Holding {
+    if (this.#holding.state === 'ended') {
+      throw invalid(`${call} was called after the handler had ended: offset=${this.#holding.offset}`);
+    }
+    return this.#holding;
+  }
+}
+
+/** The messages of an error and of its causes. That of `fetch`, for example, says only "fetch failed". */
+export function errorTextOf(thrown: unknown): string {
+  const texts: string[] = [];
+  // The advice in that error is for loops.
+  const isInvalid = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
+  let error = isInvalid ? new Error('the message does not fit the schema', { cause: thrown.cause }) : thrown;
+  try {
+    do {
+      const { code, cause, errors } = Object(error) as { code?: unknown; cause?: unknown; errors?: unknown[] };
+      const isBare = typeof error === 'object' && error !== null && !('message' in error);
+      const message = (isBare ? JSON.stringify(error) : messageOf(error)).slice(0, MAX_CAUSE_LENGTH);
+      texts.push(typeof code === 'string' && !message.includes(code) ? `${message} code=${code}`.trim() : message);
+      error = cause ?? errors?.[0];
+    } while (error !== undefined && texts.length < MAX_CAUSE_COUNT);
+  } catch {
+    texts.push(messageOf(error)); // it has a cycle, or a getter that throws
+  }
+  return texts
+    .join('; caused by: ')
+    .slice(0, MAX_ERROR_LENGTH)
+    .replace(/[\p{Cs}\ufeff]/gu, '?');
+}

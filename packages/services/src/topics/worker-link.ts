@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The calls of one worker. Its takes report, renew its leases, and leave a credit. They do not wait for each other,
+ * because no answer arrives while a handler blocks the event loop. Its messages come by a query. See ADR 268.
+ */
+
+import type { CallError } from '../wire/call-error.ts';
+import { MAX_DURATION_MS, type Start } from '../wire/topic-values.ts';
+import {
+  type Credit,
+  type ExtendedMessage,
+  type FailedMessage,
+  type Leased,
+  MAX_TAKE_COUNT,
+  type RetryPolicy,
+} from '../wire/work-values.ts';
+import type { Holding } from './delivery.ts';
+import { type Source, untilAborted } from './reading.ts';
+
+const WITHOUT_END = Number.POSITIVE_INFINITY;
+/** A lease outlasts the deadline by this much, so that the worker's own report comes first. */
+export const LEASE_SLACK_MS = 1000;
+/** Upper bounds for an id in a report, and for any other entry besides its text. */
+const ID_LENGTH = 9;
+const ENTRY_LENGTH = 72;
+const MIN_LEASE_LENGTH = 2048;
+const LIMIT_WARNING_INTERVAL_MS = 60_000;
+
+export interface Membership {
+  readonly consumer: string;
+  readonly from: Start;
+  readonly deadlineMs: number;
+  readonly policy: RetryPolicy;
+}
+
+export interface WorkerListener {
+  /** A take is being sent. @returns its credit. */
+  onTake(): Pick<Credit, 'concurrency' | 'aheadCount' | 'runLength'>;
+  onLeased(leased: Leased): void;
+  /** A take was answered. The leases that had not ended last until `endMs`. */
+  onRenewed(endMs: number): void;
+  /** A call was answered. */
+  onProgress(): void;
+  onFailure(error: unknown): void;
+}
+
+interface Extension extends ExtendedMessage {
+  /** Gets the time from which the extension counts; undefined if the message is lost. */
+  readonly resolve: (sentMs: number | undefined) => void;
+}
+
+type IdList = { readonly lease: number; readonly ids: number[] }[];
+
+export class WorkerLink {
+  /** The commands that wait for their answers. */
+  pendingCount = 0;
+  /** Whether the cluster needs a take, even without a report. */
+  owesTake = false;
+  /** When the leases were last renewed, if that take arrives. */
+  renewedMs = 0;
+  /** The duration of the last take. */
+  requestMs = 0;
+  readonly #source: Source;
+  readonly #plan: Membership;
+  readonly #listener: WorkerListener;
+  readonly #named: { readonly topic: string; readonly consumer: string };
+  readonly #instance: number;
+  readonly #checkHistory: () => void;
+  readonly #stopping = new AbortController();
+  readonly #done: IdList = [];
+  readonly #returned: IdList = [];
+  readonly #failed: FailedMessage[] = [];
+  readonly #extended: Extension[] = [];
+  /** Whether takes can be sent. */
+  #isOpen = false;
+  #received = 0;
+  #reader: number | undefined;
+  /** Falls if the leader could not put a whole lease into its answer. */
+  #maxLength = WITHOUT_END;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(source: Source, plan: Membership, listener: WorkerListener, checkHistory: () => void) {
+    const { host } = source.link;
+    this.#source = source;
+    this.#plan = plan;
+    this.#listener = listener;
+    this.#named = { topic: source.topic, consumer: plan.consumer };
+    this.#instance = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0);
+    this.#checkHistory = checkHistory;
+  }
+
+  get hasReport(): boolean {
+    return this.#isOpen && this.#done.length + this.#returned.length + this.#failed.length + this.#extended.length > 0;
+  }
+
+  get wantsTake(): boolean {
+    return this.hasReport || (this.#isOpen && this.owesTake);
+  }
+
+  /** Joins, and receives leases until `stop`. */
+  async run(): Promise<void> {
+    const { link, topic } = this.#source;
+    const { signal } = this.#stopping;
+    const member = { ...this.#named, instance: this.#instance };
+    const joining = { ...member, ...link.origin, ...this.#plan.policy };
+    try {
+      const joined = link.withStart(topic, this.#plan.from, signal, (from) =>
+        link.command('aeron.join', { ...joining, from }, { signal, timeoutMs: WITHOUT_END }),
+      );
+      await untilAborted(joined, signal);
+      this.#isOpen = true;
+      void this.take();
+      while (!signal.aborted) {
+        this.#checkHistory();
+        this.#reader = link.nextReader();
+        const knowsLimit = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
+        const input = { ...member, received: this.#received, knowsLimit, reader: this.#reader };
+        const wait = { signal, timeoutMs: WITHOUT_END, waitsForNews: true };
+        const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, wait);
+        this.#reader = undefined;
+        signal.throwIfAborted();
+        if (isAtLimit && !knowsLimit) {
+          this.#warnedMs = link.nowMs();
+          const facts = `topic=${topic} consumer=${member.consumer} name=heldMemoryLength`;
+          link.warn(`newer messages wait, because those that wait already have reached a limit: ${facts}`);
+        }
+        if (isUnknown) {
+          this.#checkHistory();
+          await link.tell('aeron.join', { ...joining, from: null }, () => !signal.aborted);
+        }
+        if (leased === null) {
+          await this.take();
+        } else {
+          this.#accept(leased);
+        }
+      }
+    } catch (error) {
+      if (!signal.aborted) {
+        this.#listener.onFailure(error);
+      }
+    }
+  }
+
+  /** The next take gives back a lease that is on its way. */
+  stop(): void {
+    if (!this.#stopping.signal.aborted) {
+      this.#stopping.abort();
+      this.owesTake = true;
+      if (this.#reader !== undefined) {
+        this.#source.link.stop(this.#reader);
+      }
+    }
+  }
+
+  /** Sends nothing any more. */
+  close(): void {
+    this.#isOpen = false;
+    for (const { resolve } of this.#extended.splice(0)) {
+      resolve(undefined);
+    }
+  }
+
+  done({ batch, id }: Holding): void {
+    addTo(this.#done, batch.lease, id);
+  }
+
+  giveBack({ batch, id }: Holding): void {
+    addTo(this.#returned, batch.lease, id);
+  }
+
+  fail({ batch, id }: Holding, facts: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
+    this.#failed.push({ lease: batch.lease, id, ...facts });
+  }
+
+  /** @returns the time from which the duration counts; undefined if the worker must not go on with the message. */
+  extend({ batch, id }: Holding, durationMs: number, isTrial: boolean): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isTrial, resolve });
+      if (!this.#isOpen) {
+        this.close();
+      }
+    });
+  }
+
+  /**
+   * Ends a message together with what its handler has published. That is a command of its own, so that its refusal
+   * costs no other message anything.
+   */
+  finish({ batch, id, outputs, followsPlainDone }: Holding, onRefused: (error: CallError) => void): void {
+    while (followsPlainDone && this.#isOpen && this.#done.length > 0) {
+      void this.take();
+    }
+    const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: Buffer.concat(records) }));
+    const input = { ...this.#named, lease: batch.lease, id, outputs: parts };
+    void this.#send(() =>
+      this.#source.link.command('aeron.finish', input, { timeoutMs: WITHOUT_END }).catch(onRefused),
+    );
+  }
+
+  take(): Promise<void> {
+    const { link } = this.#source;
+    const room = { length: link.batchLength };
+    const done = takeIds(this.#done, room);
+    // The message before a failed one must be done first.
+    const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, room, ({ error }) => 3 * error.length);
+    const extended = takeEntries(this.#extended, room, () => 0);
+    const sentMs = Math.floor(link.nowMs());
+    const leaseMs = withSlack(this.#plan.deadlineMs);
+    const input = {
+      ...this.#named,
+      instance: this.#instance,
+      received: this.#received,
+      isStopping: this.#stopping.signal.aborted,
+      ...this.#listener.onTake(),
+      maxLength: Math.min(link.readLength, this.#maxLength),
+      leaseMs,
+      clockMs: sentMs,
+      done,
+      failed,
+      returned: takeIds(this.#returned, room),
+      extended: extended.map(({ resolve: _, ...fields }) => fields),
+    };
+    this.owesTake = false;
+    this.renewedMs = sentMs;
+    return this.#send(async () => {
+      const { lost, expired } = await link.tell('aeron.take', input, () => this.#isOpen);
+      this.requestMs = link.nowMs() - sentMs;
+      this.#listener.onRenewed(sentMs + leaseMs);
+      for (const { id, resolve } of extended) {
+        resolve(lost.includes(id) ? undefined : sentMs);
+      }
+      if (expired !== null) {
+        const facts = `topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
+        const advice = 'To keep such messages, give the topic keepUnread or higher limits';
+        link.warn(`retention has deleted messages while they waited for the workers: ${facts}. ${advice}`);
+      }
+    }).finally(() => extended.forEach(({ resolve }) => void resolve(undefined)));
+  }
+
+  async #send(call: () => Promise<unknown>): Promise<void> {
+    if (!this.#isOpen) {
+      return;
+    }
+    this.pendingCount++;
+    try {
+      this.#checkHistory();
+      await call();
+    } catch (error) {
+      this.close();
+      this.#listener.onFailure(error);
+    }
+    this.pendingCount--;
+    this.#listener.onProgress();
+  }
+
+  #accept(leased: Leased): void {
+    const { lease, records, unread } = leased;
+    this.#received = lease;
+    this.owesTake = true;
+    this.#maxLength = unread.length > 0 ? Math.max(MIN_LEASE_LENGTH, records.length) : 2 * this.#maxLength;
+    for (const id of unread) {
+      addTo(this.#returned, lease, id);
+    }
+    this.#listener.onLeased(leased);
+  }
+}
+
+function withSlack(durationMs: number): number {
+  return Math.min(durationMs + LEASE_SLACK_MS, MAX_DURATION_MS);
+}
+
+function addTo(list: IdList, lease: number, id: number): void {
+  const last = list[list.length - 1];
+  if (last?.lease === lease) {
+    last.ids.push(id);
+  } else {
+    list.push({ lease, ids: [id] });
+  }
+}
+
+/** Removes the first ids that fit, but at least one. */
+function takeIds(list: IdList, room: { length: number }): IdList {
+  const taken: IdList = [];
+  for (let left = MAX_TAKE_COUNT, [first] = list; first !== undefined && left > 0; [first] = list) {
+    const ids = first.ids.splice(0, Math.max(1, Math.min(left, Math.floor(room.length / ID_LENGTH))));
+    taken.push({ lease: first.lease, ids });
+    room.length -= ENTRY_LENGTH + ID_LENGTH * ids.length;
+    left = room.length > 0 ? left - ids.length : 0;
+    if (first.ids.length === 0) {
+      list.shift();
+    }
+  }
+  return taken;
+}
+
+function takeEntries<Entry>(list: Entry[], room: { length: number }, lengthOf: (entry: Entry) => number): Entry[] {
+  const count = list.findIndex((entry, index) => {
+    room.length -= ENTRY_LENGTH + lengthOf(entry);
+    return index > 0 && (room.length < 0 || index === MAX_TAKE_COUNT);
+  });
+  return list.splice(0, count < 0 ? list.length : count);
+}
