@@ -6,7 +6,18 @@
  * Each restore begins an era, in which offsets are used again. So a place is an offset and the era in which it was
  * filled.
  */
-import type { Consumer, Handling, History, Loop, Moment, Publish, Remains, Seen, TopicPlan } from './history.ts';
+import {
+  type Consumer,
+  type History,
+  type Loop,
+  type Moment,
+  type Publish,
+  type Remains,
+  type Seen,
+  SICK_KEYS,
+  type TopicPlan,
+} from './history.ts';
+import { isUpset, stepOf, WorkCheck, type WorkFindingKind } from './work-checker.ts';
 
 export type FindingKind =
   | 'lost'
@@ -17,7 +28,7 @@ export type FindingKind =
   | 'gap'
   | 'wrong start'
   | 'two instances'
-  | 'two holders'
+  | WorkFindingKind
   | 'false error'
   | 'stalled';
 
@@ -231,7 +242,12 @@ class TopicCheck {
       const isRestored = this.#eraAt(at.timeMs) > 0;
       const mayBeGone = (maxAge ?? maxBytes) !== undefined && !(keepUnread && consumer !== undefined && !isRestored);
       const isBeyond = code === 'INVALID_INPUT' && text.includes('beyond the end');
-      if (!(code === 'MESSAGES_GONE' ? mayBeGone : isRestored && (code === 'HISTORY_CHANGED' || isBeyond))) {
+      // A consumer that runs must wait for space. Only one that starts may be refused.
+      const isStart = code === 'DISK_FULL' && /^aeron\.(join|acquire):/.test(text);
+      if (
+        !isStart &&
+        !(code === 'MESSAGES_GONE' ? mayBeGone : isRestored && (code === 'HISTORY_CHANGED' || isBeyond))
+      ) {
         this.#report('false error', `a loop has ended: consumer=${consumer} code=${code} timeMs=${at.timeMs}: ${text}`);
       }
     }
@@ -290,7 +306,7 @@ class TopicCheck {
     this.#checkNothingSkipped(consumer, []);
     for (const { epoch = 0, began, message, program } of handlings) {
       const later = grants.find((grant) => grant.epoch > epoch && grant.at.step < began.step);
-      if (later !== undefined && !this.#isUpset(consumer, later.at, later.at)) {
+      if (later !== undefined && !isUpset(this.#history, consumer, later.at, later.at)) {
         const facts = `program=${program} offset=${message.offset} timeMs=${began.timeMs} replacedMs=${later.at.timeMs}`;
         this.#report('two instances', `an instance has begun a message after it was replaced: ${facts}`);
       }
@@ -303,23 +319,7 @@ class TopicCheck {
 
   #checkShared(consumer: Consumer): void {
     const { deadLetters } = this.#remains;
-    const newest = new Map<string, Handling>();
-    for (const handling of consumer.handlings) {
-      const { message, began } = handling;
-      const key = this.#history.publishes[message.call]?.key ?? `of call ${message.call}`;
-      const before = newest.get(key);
-      newest.set(key, handling);
-      if (before === undefined || this.#isUpset(consumer, before.began, began)) {
-        continue;
-      }
-      const facts = `key=${key} offsets=${before.message.offset},${message.offset} programs=${before.program},${handling.program} timesMs=${before.began.timeMs},${began.timeMs}`;
-      if (stepOf(before.released) > began.step) {
-        this.#report('two holders', `two workers hold one key: ${facts}`);
-      }
-      if (message.offset < before.message.offset) {
-        this.#report('reordered', `a worker has got an earlier message of a key: ${facts}`);
-      }
-    }
+    new WorkCheck(this.#history, this.#plan, consumer, (kind, text) => this.#report(kind, text)).run();
     this.#checkNothingSkipped(consumer, deadLetters);
     if (consumer.resets.length === 0 && new Set(deadLetters.map(({ call }) => call)).size < deadLetters.length) {
       this.#report('doubled', `a message is a dead letter twice: offsets=${deadLetters.map(({ offset }) => offset)}`);
@@ -331,30 +331,31 @@ class TopicCheck {
     const done = handlings.filter((each) => each.done !== undefined).map(({ message }) => message);
     const calls = new Set([...done, ...deadLetters].map(({ call }) => call));
     const startOffset = Math.max(0, ...resets.map(({ offset }) => offset ?? 0));
-    const highestOffset = done.reduce((highest, { offset }) => Math.max(highest, offset), -1);
+    const entries = [...this.#entriesOf(this.#history.restores.length)];
+    const highestOffset = entries.reduce(
+      (highest, { call, offset }) => (calls.has(call) ? Math.max(highest, offset) : highest),
+      -1,
+    );
     // Dead letters end with the age of their topic. Each deleted one explains one message that has left the topic too.
-    const { firstOffset, deletedLetterCount } = this.#remains;
+    // So does each message that the consumer has counted as deleted while it waited.
+    const { firstOffset, deletedLetterCount, expiredCount: countedCount } = this.#remains;
     const lettersExpire = name === 'shared' && this.#plan.maxAge !== undefined && !this.#plan.keepUnread;
-    let expiredCount = lettersExpire ? deletedLetterCount : 0;
-    for (const { call, offset } of this.#entriesOf(this.#history.restores.length)) {
-      if (offset < startOffset || calls.has(call)) {
+    let expiredCount = (lettersExpire ? deletedLetterCount : 0) + (name === 'shared' ? countedCount : 0);
+    for (const { call, offset } of entries) {
+      const { key } = this.#history.publishes[call] as Publish;
+      if (offset < startOffset || calls.has(call) || (name === 'shared' && SICK_KEYS.includes(key))) {
         continue;
       }
       if (offset < firstOffset && expiredCount > 0) {
         expiredCount--;
       } else {
         const kind = offset > highestOffset ? 'stalled' : 'gap';
-        this.#report(kind, `a consumer has not handled a message: consumer=${name} offset=${offset} call=${call}`);
+        this.#report(
+          kind,
+          `a consumer has not handled a message: consumer=${name} offset=${offset} call=${call} key=${key}`,
+        );
       }
     }
-  }
-
-  /** A reset and a restore take names and messages from their holders at once, who may go on until their deadline. */
-  #isUpset({ resets }: Consumer, from: Moment, to: Moment): boolean {
-    const { deadlineMs, restores } = this.#history;
-    return [...resets, ...restores.map(({ at }) => ({ began: at, ended: at }))].some(
-      ({ began, ended }) => began.step < to.step && (ended?.timeMs ?? to.timeMs) + deadlineMs >= from.timeMs,
-    );
   }
 
   #eraAt(timeMs: number): number {
@@ -386,8 +387,4 @@ class TopicCheck {
   #report(kind: FindingKind, text: string): void {
     this.#findings.push({ kind, text: `${text} topic=${this.#plan.name}` });
   }
-}
-
-function stepOf(moment: Moment | undefined): number {
-  return moment?.step ?? Number.POSITIVE_INFINITY;
 }

@@ -15,6 +15,14 @@ export interface TopicPlan {
   readonly keepUnread?: boolean;
 }
 
+/** At the end of a run, the messages with these keys wait for an hour or hang. No other key may notice that. */
+export const SICK_KEYS: readonly (string | undefined)[] = ['waits', 'hangs-1', 'hangs-2'];
+
+/** The workers of a topic that deletes nothing publish the number of each call to another topic. */
+export function isStage({ maxAge, maxBytes }: TopicPlan): boolean {
+  return maxAge === undefined && maxBytes === undefined;
+}
+
 /** A message as a loop or a worker has got it. */
 export interface Seen {
   /** The index of the call in `publishes`, which is the start of the value. */
@@ -32,6 +40,8 @@ export interface Publish {
   readonly id: string | undefined;
   readonly length: number;
   readonly checksum: number;
+  readonly delayMs: number | undefined;
+  readonly began: Moment;
   /** A call whose program has crashed stays `unknown`. */
   outcome: 'unknown' | 'not-applied' | 'stored' | 'duplicate';
   offset?: number;
@@ -60,6 +70,18 @@ export interface Handling {
   released?: Moment;
   /** When the function succeeded. For a consumer with a checkpoint, that is its transaction. */
   done?: Moment;
+  /** The rest is only for a worker. This is what its message said. */
+  readonly repeatReason?: string | undefined;
+  /** When the function threw, or asked for another attempt. */
+  failed?: Moment;
+  /** The wait that the function has chosen. */
+  retryMs?: number;
+  /** Whether its signal has fired. */
+  isOverdue?: boolean;
+  /** Whether its program has crashed while it ran. */
+  hasCrashed?: boolean;
+  /** Whether its program was blocked while it ran. Then its signal may be late. */
+  wasBlocked?: boolean;
 }
 
 export interface Reset {
@@ -76,6 +98,8 @@ export interface Consumer {
   readonly grants: { readonly epoch: number; readonly at: Moment }[];
   /** Each follows an error that has told of a gap. The stored checkpoint is deleted at its beginning. */
   readonly resets: Reset[];
+  /** When the workers were told that the publishes of a function were not stored. */
+  readonly refusals: Moment[];
 }
 
 /** An error that has ended a loop or a worker. */
@@ -102,6 +126,10 @@ export interface Remains {
   readonly deadLetters: Seen[];
   /** The dead letters that were written, and that retention has deleted since. */
   readonly deletedLetterCount: number;
+  /** The messages that retention has deleted while they waited for the workers, as the consumer has counted them. */
+  readonly expiredCount: number;
+  /** The calls whose functions have published, in the order of the output. Only for a topic that `isStage`. */
+  readonly outputs: number[];
   readonly at: Moment;
 }
 

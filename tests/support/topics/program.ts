@@ -4,12 +4,29 @@
  */
 import { crc32 } from 'node:zlib';
 import type { SeededRandom } from '@aeron/core/testing';
-import type { CallError, Message, Position, Topic, TopicClient } from '@aeron/topics';
-import type { Consumer, Handling, History, Loop, Moment, Publish, Reset, Seen, TopicPlan } from './history.ts';
+import type { CallError, Message, Position, Topic, TopicClient, WorkMessage, WorkOptions } from '@aeron/topics';
+import {
+  type Consumer,
+  type Handling,
+  type History,
+  type Loop,
+  type Moment,
+  type Publish,
+  type Reset,
+  type Seen,
+  SICK_KEYS,
+  type TopicPlan,
+} from './history.ts';
 
 const KEY_COUNT = 40;
 /** One call of this many is a message at which each worker fails. */
 const POISON_PERIOD = 97;
+/** The same for a message whose function never ends, and for one that ends the program. Both heal after the load. */
+const HANG_PERIOD = 131;
+const CRASH_PERIOD = 401;
+/** Longer than the `maxAge` of a topic, so that some messages are deleted while they wait. */
+const MAX_WAIT_MS = 6000;
+const NEVER = new Promise<never>(() => undefined);
 const MAX_PENDING_COUNT = 150;
 /** A producer that starts again can't know whether its last messages have arrived. */
 const RESENT_COUNT = 5;
@@ -34,6 +51,8 @@ export interface Scene {
   readonly maxPauseMs: number;
   now(): Moment;
   sleep(durationMs: number): Promise<void>;
+  /** Stops the event loop of a client. Undefined where all programs share one. @returns what lets it go on. */
+  readonly block: ((client: TopicClient) => () => void) | undefined;
   /** Goes on at the oldest message, as the error of a gap advises. */
   reset(consumer: Consumer, reset: Reset): Promise<void>;
 }
@@ -53,14 +72,15 @@ export function seenOf(message: Contents & Pick<Message, 'offset' | 'timeMs'>): 
 export async function publish(
   scene: Pick<Scene, 'history' | 'now'>,
   topic: Topic,
-  { program, key, id, length }: Pick<Publish, 'program' | 'key' | 'id' | 'length'>,
+  { program, key, id, length, delayMs }: Pick<Publish, 'program' | 'key' | 'id' | 'length' | 'delayMs'>,
   isAlive = (): boolean => true,
 ): Promise<void> {
   const { publishes } = scene.history;
   const value = Buffer.alloc(length, `${publishes.length} `);
-  const options = { key, id, headers: { call: String(publishes.length) } };
+  const options = { key, id, headers: { call: String(publishes.length) }, delay: delayMs };
   const checksum = checksumOf({ ...options, value });
-  const call: Publish = { topic: topic.name, program, key, id, length, checksum, outcome: 'unknown' };
+  const facts = { topic: topic.name, program, key, id, length, checksum, delayMs };
+  const call: Publish = { ...facts, began: scene.now(), outcome: 'unknown' };
   publishes.push(call);
   const result = await topic.publish(value, options).then(
     ({ offset, isDuplicate }) => ({ outcome: isDuplicate ? 'duplicate' : 'stored', offset }),
@@ -79,9 +99,14 @@ export class Program {
   readonly #abort = new AbortController();
   readonly #holdings = new Set<Handling>();
   readonly #loops = new Set<Loop>();
+  readonly #crash: () => void;
   #hasCrashed = false;
+  /** Resolves at the end of the present block. */
+  #blocked: Promise<void> | undefined;
 
-  constructor(scene: Scene, id: number, client: TopicClient) {
+  /** @param crash must call `end` at once. */
+  constructor(scene: Scene, id: number, client: TopicClient, crash: () => void) {
+    this.#crash = crash;
     this.#scene = scene;
     this.#random = scene.random.fork();
     this.id = id;
@@ -98,6 +123,7 @@ export class Program {
     this.#hasCrashed = isCrash;
     for (const holding of isCrash ? this.#holdings : []) {
       holding.released ??= now();
+      holding.hasCrashed = true;
     }
     for (const loop of this.#loops) {
       loop.isOpen = false;
@@ -114,14 +140,14 @@ export class Program {
     const random = this.#random;
     let pendingCount = 0;
     let failure: unknown;
-    const send = (fields: Pick<Publish, 'key' | 'id' | 'length'>): void => {
+    const send = (fields: Pick<Publish, 'key' | 'id' | 'length' | 'delayMs'>): void => {
       pendingCount++;
       publish(scene, topic, { ...fields, program: this.id }, () => !this.#hasCrashed).then(
         () => pendingCount--,
         (error) => (failure = error),
       );
     };
-    for (; this.#isRunning && scene.isLoaded; await scene.sleep(random.nextInt(scene.maxPauseMs))) {
+    for (; this.#isRunning && scene.isLoaded; await this.#sleep(random.nextInt(scene.maxPauseMs))) {
       if (failure !== undefined) {
         throw failure;
       }
@@ -131,6 +157,7 @@ export class Program {
           key: random.chance(0.8) ? `k${random.nextInt(KEY_COUNT)}` : undefined,
           id: random.chance(0.5) ? `id${scene.history.publishes.length}` : undefined,
           length: maxBytes === undefined ? random.pick([16, 16, 100, 1500]) : LONG_VALUE_LENGTH,
+          delayMs: random.chance(0.03) ? random.nextInt(MAX_WAIT_MS) : undefined,
         });
       }
     }
@@ -213,31 +240,36 @@ export class Program {
     }
   }
 
-  async work(topic: Topic, consumer: Consumer): Promise<void> {
+  /** @param output the topic to which the functions publish, if this is a stage. */
+  async work(topic: Topic, consumer: Consumer, output: Topic | undefined): Promise<void> {
     const { history, now } = this.#scene;
-    const options = { ...WORK_OPTIONS, deadline: history.deadlineMs, signal: this.#abort.signal, onError() {} };
+    const options: WorkOptions = {
+      ...WORK_OPTIONS,
+      deadline: history.deadlineMs,
+      signal: this.#abort.signal,
+      onError: (_, { reason }) => reason === 'refused' && consumer.refusals.push(now()),
+    };
     while (this.#isRunning) {
       const working = topic.work(consumer.name, options, async (message) => {
         if (this.#hasCrashed) {
-          throw new Error('the program has crashed');
+          return NEVER;
         }
-        const handling: Handling = { message: seenOf(message), program: this.id, began: now() };
+        const { repeatReason, signal } = message;
+        const handling: Handling = { message: seenOf(message), program: this.id, began: now(), repeatReason };
         const release = (): void => {
           handling.released ??= now();
+          handling.isOverdue ??= signal.aborted;
           this.#holdings.delete(handling);
         };
+        handling.wasBlocked = this.#blocked !== undefined;
         consumer.handlings.push(handling);
         this.#holdings.add(handling);
-        message.signal.addEventListener('abort', release);
+        signal.addEventListener('abort', release);
         try {
-          if (this.#random.chance(0.01)) {
-            await message.extend();
-          }
-          await this.#dawdle();
-          if (this.#hasCrashed || handling.message.call % POISON_PERIOD === 0 || this.#random.chance(0.02)) {
-            throw new Error('the function has failed');
-          }
-          handling.done = now();
+          await this.#handle(message, handling, output);
+        } catch (error) {
+          handling.failed = now();
+          throw error;
         } finally {
           release();
         }
@@ -246,12 +278,62 @@ export class Program {
     }
   }
 
-  /** Most messages take no time. A few take longer than a deadline. */
-  async #dawdle(): Promise<void> {
+  /** All that the function of a real worker may do. */
+  async #handle(message: WorkMessage, handling: Handling, output: Topic | undefined): Promise<void> {
+    const { history, isLoaded, now } = this.#scene;
     const random = this.#random;
-    if (this.#scene.isLoaded && random.chance(0.05)) {
-      await this.#scene.sleep(random.nextInt(random.chance(0.03) ? 2 * this.#scene.history.deadlineMs : 60));
+    const { call } = handling.message;
+    const isSick = SICK_KEYS.includes(message.key);
+    if (isLoaded && this.#isRunning && call % CRASH_PERIOD === CRASH_PERIOD - 1) {
+      this.#crash();
     }
+    if (isSick ? message.key !== SICK_KEYS[0] : isLoaded && call % HANG_PERIOD === HANG_PERIOD - 1) {
+      await NEVER;
+    }
+    if (random.chance(0.01)) {
+      await message.extend();
+    }
+    // The report of such a function and the end of its lease race each other.
+    await (isLoaded && random.chance(0.005)
+      ? this.#sleep(history.deadlineMs - 40 + random.nextInt(80))
+      : this.#dawdle());
+    if (this.#hasCrashed) {
+      await NEVER;
+    }
+    if (output !== undefined) {
+      message.publish(output, String(call), { key: message.key });
+    }
+    if (isSick || (isLoaded && random.chance(0.01))) {
+      handling.retryMs = isSick ? 3_600_000 : random.nextInt(MAX_WAIT_MS);
+      handling.failed = now();
+      return message.retry(handling.retryMs);
+    }
+    if (call % POISON_PERIOD === 0 || random.chance(0.02)) {
+      throw new Error('the function has failed');
+    }
+    handling.done = now();
+  }
+
+  /** Most messages take no time. A few take longer than a deadline, and a few block the whole program. */
+  async #dawdle(): Promise<void> {
+    const { block, history, isLoaded, sleep } = this.#scene;
+    const random = this.#random;
+    if (isLoaded && block !== undefined && this.#blocked === undefined && random.chance(0.002)) {
+      const goOn = block(this.client);
+      this.#holdings.forEach((holding) => void Object.assign(holding, { wasBlocked: true }));
+      this.#blocked = sleep(random.nextInt(2 * history.deadlineMs)).then(() => {
+        this.#blocked = undefined;
+        goOn();
+      });
+    }
+    await (isLoaded && random.chance(0.05)
+      ? this.#sleep(random.nextInt(random.chance(0.03) ? 2 * history.deadlineMs : 60))
+      : this.#blocked);
+  }
+
+  async #sleep(durationMs: number): Promise<void> {
+    await this.#scene.sleep(durationMs);
+    await this.#blocked;
   }
 
   /** Does what docs/reference/TOPICS.md advises. */

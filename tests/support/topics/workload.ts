@@ -3,13 +3,24 @@
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, StandbyTopicClient, Topic, TopicClient } from '@aeron/topics';
 import { laggardsOf } from './checker.ts';
-import type { Consumer, History, Moment, Publish, Reset, Seen, TopicPlan } from './history.ts';
+import {
+  type Consumer,
+  type History,
+  isStage,
+  type Moment,
+  type Publish,
+  type Reset,
+  type Seen,
+  SICK_KEYS,
+  type TopicPlan,
+} from './history.ts';
 import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS } from './program.ts';
 
 const POLL_MS = 200;
 const WITHOUT_END = { timeoutMs: Number.POSITIVE_INFINITY };
 /** The program that makes the topics, resets consumers, and reads all at the end. */
 const ADMIN = -1;
+const OUTPUT_TOPIC = 'outputs';
 
 /** The world in which the programs run. */
 export interface WorkloadDependencies {
@@ -22,6 +33,7 @@ export interface WorkloadDependencies {
   connectStandby?: (() => Promise<StandbyTopicClient>) | undefined;
   /** Ends a client without a word to the cluster about its loops. */
   crash(client: TopicClient): void;
+  readonly block?: Scene['block'];
 }
 
 export interface WorkloadPlan {
@@ -40,12 +52,14 @@ export class TopicWorkload implements Scene {
   readonly stores = new Map<Consumer, Store>();
   readonly unsent = new Map<string, Publish[]>();
   readonly maxPauseMs: number;
+  readonly block: Scene['block'];
   isLoaded = true;
   /** Rejects if a program meets an error that is not one of a call. */
   readonly failed: Promise<never>;
   readonly #world: WorkloadDependencies;
   readonly #plan: WorkloadPlan;
   readonly #topics = new Map<string, Topic>();
+  #output!: Topic;
   #fail!: (error: unknown) => void;
   #stepCount = 0;
   #programCount = 0;
@@ -53,11 +67,19 @@ export class TopicWorkload implements Scene {
   constructor(world: WorkloadDependencies, plan: WorkloadPlan) {
     const { topics, deadlineMs } = plan;
     const consumers = topics.flatMap(({ name: topic }) =>
-      (['journal', 'plain', 'shared'] as const).map((name) => ({ topic, name, handlings: [], grants: [], resets: [] })),
+      (['journal', 'plain', 'shared'] as const).map((name) => ({
+        topic,
+        name,
+        handlings: [],
+        grants: [],
+        resets: [],
+        refusals: [],
+      })),
     );
     this.history = { topics, deadlineMs, publishes: [], loops: [], consumers, errors: [], restores: [], remains: {} };
     this.random = world.random.fork();
     this.maxPauseMs = plan.maxPauseMs;
+    this.block = world.block;
     this.#world = world;
     this.#plan = plan;
     this.failed = new Promise((_, reject) => {
@@ -74,13 +96,12 @@ export class TopicWorkload implements Scene {
 
   readonly now = (): Moment => ({ step: ++this.#stepCount, timeMs: this.#world.nowMs() });
 
-  sleep(durationMs: number): Promise<void> {
-    return this.#world.sleep(durationMs);
-  }
+  readonly sleep = (durationMs: number): Promise<void> => this.#world.sleep(durationMs);
 
   /** Makes the topics and their consumers, so that each backup has them, and starts the programs. */
   async start(): Promise<void> {
     const admin = await this.#world.connect();
+    this.#output = await admin.topic(OUTPUT_TOPIC);
     for (const { name, ...settings } of this.#plan.topics) {
       const topic = await admin.topic(name, { ...settings, duplicateWindow: '24h' });
       const abort = new AbortController();
@@ -138,14 +159,25 @@ export class TopicWorkload implements Scene {
     for (const [name, topic] of this.#topics) {
       // From here on nothing is deleted, so each loop must get the last message.
       await this.#insist(() => topic.configure({ maxAge: null, maxBytes: null }));
-      await publish(this, topic, { program: ADMIN, key: undefined, id: undefined, length: 16 });
+      const send = (key: string | undefined) =>
+        publish(this, topic, { program: ADMIN, key, id: undefined, length: 16, delayMs: undefined });
+      await send(undefined);
       let lowestLag = Number.POSITIVE_INFINITY;
       await waitFor(async () => {
-        const last = await topic.last();
         const lag = (await topic.consumers()).reduce((sum, { lagMessages }) => sum + lagMessages, 0);
         endMs = lag < lowestLag ? this.#world.nowMs() + limitMs : endMs;
         lowestLag = Math.min(lowestLag, lag);
-        return lag === 0 && last !== undefined && laggardsOf(history, name, seenOf(last).call).length === 0;
+        return lag === 0;
+      });
+      // Healthy keys must go on beside the sick ones. The same workers have lived through all earlier hangs.
+      await Promise.all([...SICK_KEYS, SICK_KEYS[0], 'healthy'].map(send));
+      const lastCall = history.publishes.length - 1;
+      const { handlings = [] } = history.consumers.find((each) => each.topic === name && each.name === 'shared') ?? {};
+      await waitFor(async () => {
+        const isHandled =
+          handlings.some(({ message, done }) => message.call === lastCall && done !== undefined) ||
+          (await topic.deadLetters('shared').last())?.key === 'healthy';
+        return isHandled && laggardsOf(history, name, lastCall).length === 0;
       });
       await this.#readRemains(topic);
     }
@@ -155,21 +187,28 @@ export class TopicWorkload implements Scene {
     const { firstOffset, nextOffset } = await topic.info();
     const { firstOffset: deletedLetterCount } = await topic.deadLetters('shared').info();
     const [messages, deadLetters]: [Seen[], Seen[]] = [[], []];
+    const outputs: number[] = [];
+    const consumers = await topic.consumers();
     this.history.remains[topic.name] = {
       firstOffset,
       nextOffset,
       messages,
       deadLetters,
       deletedLetterCount,
+      expiredCount: consumers.find(({ name }) => name === 'shared')?.expiredCount ?? 0,
+      outputs,
       at: this.now(),
     };
-    this.#world.note(`the consumers at the end: ${JSON.stringify(await topic.consumers())}`);
+    this.#world.note(`the consumers at the end: ${JSON.stringify(consumers)}`);
     for await (const message of topic.read({ end: 'now' })) {
       messages.push(seenOf(message));
     }
     for await (const letter of topic.deadLetters('shared').read({ end: 'now' })) {
       const { 'aeron-offset': offset, 'aeron-time-ms': timeMs } = letter.headers;
       deadLetters.push(seenOf({ ...letter, offset: Number(offset), timeMs: Number(timeMs) }));
+    }
+    for await (const { value } of this.#output.read({ end: 'now' })) {
+      outputs.push(...[Number(value)].filter((call) => this.history.publishes[call]?.topic === topic.name));
     }
   }
 
@@ -179,37 +218,56 @@ export class TopicWorkload implements Scene {
     const random = this.random.fork();
     const connect = (isAtStandby ? world.connectStandby : world.connect) as WorkloadDependencies['connect'];
     for (;;) {
-      const program = new Program(this, this.#programCount++, await this.#insist(connect));
+      const client = await this.#insist(connect);
+      const open = (name: string) => this.#insist(() => client.topic(name, { create: false }));
+      const output = await open(OUTPUT_TOPIC);
+      const opened = await Promise.all(this.#plan.topics.map(async (plan) => ({ plan, topic: await open(plan.name) })));
+      let hasCrashed = false;
+      let onCrash = (): void => undefined;
+      const crashed = new Promise<void>((resolve) => (onCrash = resolve));
+      const crash = (): void => {
+        world.note(`program ${program.id} crashes`);
+        hasCrashed = true;
+        world.crash(client);
+        program.end(true);
+        onCrash();
+      };
+      const program = new Program(this, this.#programCount++, client, crash);
       world.note(`program ${program.id} starts: atStandby=${isAtStandby} timeMs=${world.nowMs()}`);
-      for (const [index, plan] of this.#plan.topics.entries()) {
-        const topic = await this.#insist(() => program.client.topic(plan.name, { create: false }));
-        const roles = isAtStandby ? [program.read(topic, true)] : this.#rolesOf(program, topic, plan, slot + index);
+      for (const [index, { plan, topic }] of opened.entries()) {
+        const roles = isAtStandby
+          ? [program.read(topic, true)]
+          : this.#rolesOf(program, topic, output, plan, slot + index);
         Promise.all(roles).catch(this.#fail);
       }
-      await this.sleep(random.nextInt(this.#plan.maxLifeMs));
+      await Promise.race([crashed, this.sleep(random.nextInt(this.#plan.maxLifeMs))]);
+      if (hasCrashed) {
+        continue;
+      }
       if (!this.isLoaded) {
         return;
       }
-      const isCrash = random.chance(0.5);
-      world.note(`program ${program.id} ${isCrash ? 'crashes' : 'closes'}`);
-      if (isCrash) {
-        world.crash(program.client);
+      if (random.chance(0.5)) {
+        crash();
+      } else {
+        world.note(`program ${program.id} closes`);
+        program.end(false);
+        await client.close();
       }
-      program.end(isCrash);
-      await (isCrash || program.client.close());
     }
   }
 
   /** With three programs, each topic has two producers, two instances of each consumer, and one reader. */
-  #rolesOf(program: Program, topic: Topic, plan: TopicPlan, turn: number): Promise<void>[] {
+  #rolesOf(program: Program, topic: Topic, output: Topic, plan: TopicPlan, turn: number): Promise<void>[] {
     const [journal, plain, shared] = this.history.consumers.filter((each) => each.topic === plan.name) as [
       Consumer,
       Consumer,
       Consumer,
     ];
+    const work = () => program.work(topic, shared, isStage(plan) ? output : undefined);
     const roles = [
-      () => [program.produce(topic, plan), program.consume(topic, journal), program.work(topic, shared)],
-      () => [program.produce(topic, plan), program.consume(topic, plain), program.work(topic, shared)],
+      () => [program.produce(topic, plan), program.consume(topic, journal), work()],
+      () => [program.produce(topic, plan), program.consume(topic, plain), work()],
       () => [program.read(topic, false), program.consume(topic, journal), program.consume(topic, plain)],
     ];
     return roles[turn % roles.length]?.() ?? [];

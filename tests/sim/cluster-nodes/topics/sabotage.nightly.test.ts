@@ -10,6 +10,7 @@ import { Producer } from '@aeron/services/topics/producer';
 import { TopicLink } from '@aeron/services/topics/topic-link';
 import { NO_KEY } from '@aeron/services/wire/records';
 import type { ReadResult } from '@aeron/services/wire/topic-values';
+import type { LeasedMessage } from '@aeron/services/wire/work-values';
 import { replace } from '../../../support/replace-method.ts';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
@@ -83,18 +84,32 @@ it('notices retention that is not asked for', () => {
 });
 
 it('notices shared work that gives one key to two workers', () => {
-  replace(Deliveries.prototype, 'add', (add, item) => add(item, NO_KEY));
+  replace(Deliveries.prototype, 'add', (add, offset, _, ...rest) => add(offset, NO_KEY, ...rest));
   return expectFinding(/^two holders: /m);
 });
 
 it('notices a failed message that is dropped', () => {
   replace(Deliveries.prototype, 'settle', (settle, report, rules) =>
     settle(
-      { ...report, done: [...report.done, ...report.failed.map(({ lease }: { lease: number }) => lease)], failed: [] },
+      {
+        ...report,
+        done: [...report.done, ...report.failed.map(({ lease, id }: LeasedMessage) => ({ lease, ids: [id] }))],
+        failed: [],
+      },
       rules,
     ),
   );
   return expectFinding(/^gap: .*consumer=shared/m);
+});
+
+it('notices a delay that is ignored', () => {
+  replace(Deliveries.prototype, 'delay', (delay, row) => delay(row, 0));
+  return expectFinding(/^early: /m);
+});
+
+it('notices a repeat without a reason', () => {
+  replace(Deliveries.prototype, 'reasonOf', () => undefined);
+  return expectFinding(/^false repeat: /m);
 });
 
 it('notices the name of a consumer that is not freed after a crash', () => {

@@ -35,10 +35,23 @@ function pairOf(history: History, fits: (first: Publish, second: Publish) => boo
 /** The last two deliveries of a key, with different messages. */
 function lastOfKey(history: History): [Handling, Handling] {
   const { handlings } = consumerOf(history, 'shared');
-  const second = handlings.findLast(({ message }) => callOf(history, message).key !== undefined) as Handling;
-  const isEarlier = ({ message }: Handling): boolean =>
-    callOf(history, message).key === callOf(history, second.message).key && message.offset < second.message.offset;
-  return [handlings.findLast(isEarlier) as Handling, second];
+  const keyOf = ({ message }: Handling) => (callOf(history, message).delayMs ?? callOf(history, message).key) as string;
+  const earlierOf = (later: Handling) =>
+    handlings.findLast((each) => keyOf(each) === keyOf(later) && each.message.offset < later.message.offset);
+  const second = handlings.findLast((each) => /^k/.test(keyOf(each)) && earlierOf(each) !== undefined) as Handling;
+  return [earlierOf(second) as Handling, second];
+}
+
+/** The delivery of the healthy message that ends each run. */
+function healthyOf(history: History): Handling {
+  const { handlings } = consumerOf(history, 'shared');
+  return handlings.findLast(({ message }) => callOf(history, message).key === 'healthy') as Handling;
+}
+
+function repeatHealthy(history: History, laterMs: number, repeatReason: string | undefined): void {
+  const first = healthyOf(history);
+  const began = { step: 1e9, timeMs: first.began.timeMs + laterMs };
+  consumerOf(history, 'shared').handlings.push({ ...first, began, repeatReason });
 }
 
 const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: History) => unknown])[] = [
@@ -130,6 +143,7 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
       // The delivery before it may be from before a reset or the restore, where the checker allows two holders.
       const [, last] = lastOfKey(history);
       delete last.released;
+      last.wasBlocked = false;
       consumerOf(history, 'shared').handlings.push({ ...last, program: last.program + 1 });
     },
   ],
@@ -141,8 +155,48 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
       consumerOf(history, 'shared').handlings.push({
         ...lastOfKey(history)[1],
         message: lastOfKey(history)[0].message,
+        repeatReason: undefined,
       }),
   ],
+  ['a healthy key that stands still', 'stalled', /key=healthy/, (history) => delete healthyOf(history).done],
+  ['a repeat without a reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, undefined)],
+  ['a repeat with a wrong reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, 'failed')],
+  [
+    'finished work that comes again',
+    'false repeat',
+    /finished work/,
+    (history) => {
+      const { began, program } = healthyOf(history);
+      const later = { step: 1e8, timeMs: began.timeMs + 1000 };
+      history.publishes.push({
+        ...(history.publishes.at(-1) as Publish),
+        topic: '',
+        program,
+        began: later,
+        ended: later,
+      });
+      repeatHealthy(history, 10_000, 'lost');
+    },
+  ],
+  [
+    'a delayed message that comes early',
+    'early',
+    /before its time/,
+    (history) => Object.assign(callOf(history, healthyOf(history).message), { delayMs: 1e6 }),
+  ],
+  [
+    'a dead letter that has not failed',
+    'innocent',
+    /of its own/,
+    (history) => remainsOf(history).deadLetters.push(healthyOf(history).message),
+  ],
+  [
+    'a second output',
+    'doubled',
+    /a stage/,
+    (history) => remainsOf(history).outputs.push(...remainsOf(history).outputs),
+  ],
+  ['a missing output', 'lost', /a stage/, (history) => remainsOf(history).outputs.shift()],
   [
     'a gap that is announced without a cause',
     'false error',

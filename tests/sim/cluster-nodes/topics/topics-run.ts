@@ -101,6 +101,7 @@ export class TopicsRun implements SimulatedRun {
         connect: () => connect(),
         connectStandby: standby && (() => connectStandby(standby)),
         crash: (client: TopicClient) => (client.cluster.config.platform as SimulatedPlatform).crash(),
+        block: (client: TopicClient) => (client.cluster.config.platform as SimulatedPlatform).block(),
       };
       const workload = new TopicWorkload(dependencies, plan);
       this.world = cluster.world;
