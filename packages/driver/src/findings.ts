@@ -3,6 +3,7 @@
  * What `aeron-view` and `aeron-stat --explain` say about a system. Pure, and runs in browsers too. No promise of
  * stability.
  */
+export * from './observe/clusters.ts';
 export type * from './observe/driver-state.ts';
 export {
   type Diagnosis,

@@ -4,26 +4,31 @@ import type { Finding } from '@aeron/driver/findings';
 import { useMemo, useState } from 'preact/hooks';
 import { MINUTES_MS } from '../src/snapshot/snapshot.ts';
 import { Archives } from './archives.tsx';
-import { Clusters, clusterIdsOf } from './clusters.tsx';
+import { Clusters, clusterKeysOf } from './clusters.tsx';
 import { Drivers } from './drivers.tsx';
 import { Findings } from './findings.tsx';
 import { Empty } from './parts.tsx';
 import { type Range, type Scene, sceneOf, TimeAxis } from './scene.ts';
 import { Streams } from './streams/streams.tsx';
 import { RangeButtons, Tools } from './tools.tsx';
+import { Topics } from './topics.tsx';
 import { useSource } from './use-source.ts';
 
 const TABS: Readonly<Record<string, (scene: Scene) => number>> = {
   Streams: ({ flows }) => flows.length,
   Drivers: ({ drivers }) => drivers.length,
   Archives: ({ drivers }) => drivers.flatMap(({ archives }) => archives).length,
-  Clusters: (scene) => clusterIdsOf(scene).length,
+  Clusters: (scene) => clusterKeysOf(scene).length,
+  Topics: ({ clusters }) => clusters.flatMap(({ witness }) => witness?.member.topics ?? []).length,
 };
 const TAB_OF_FINDING: Readonly<Record<string, string>> = {
   DISK_LOW: 'Archives',
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',
   NOT_READY: 'Clusters',
+  CONSUMER_STUCK: 'Topics',
+  CONSUMER_BEHIND: 'Topics',
+  DEAD_LETTERS: 'Topics',
 };
 const SHORTEST_RANGE_MS = 10_000;
 
@@ -84,6 +89,7 @@ export function App() {
         {tab === 'Drivers' && <Drivers scene={scene} />}
         {tab === 'Archives' && <Archives scene={scene} />}
         {tab === 'Clusters' && <Clusters scene={scene} />}
+        {tab === 'Topics' && <Topics scene={scene} />}
       </main>
     </TimeAxis.Provider>
   );

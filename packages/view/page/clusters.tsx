@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of clusters: members, their timeline, sessions, and consumers. */
-import { type DriverState, driverText, durationText, type MemberState, memberText } from '@aeron/driver/findings';
+/** The tab of clusters: members, their timeline, and sessions. */
+import { clusterText, type DriverState, driverText, type MemberState, memberText } from '@aeron/driver/findings';
 import { useContext } from 'preact/hooks';
 import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
-import { Card, clockText, Empty, Facts, numberText, percent, rateText, Table, useFirst } from './parts.tsx';
+import { Card, clockText, Empty, Facts, percent, rateText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { type Scene, TimeAxis } from './scene.ts';
 
@@ -14,13 +14,18 @@ const PHASE_TONES: Readonly<Record<Phase, string>> = {
   down: 'critical',
 };
 
-export function clusterIdsOf({ drivers, timeline }: Scene): number[] {
-  const all = [...drivers.flatMap(({ members }) => members), ...timeline];
-  return [...new Set(all.map(({ clusterId }) => clusterId))].sort((a, b) => a - b);
+const keyOf = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
+
+/** Also those that have gone. A new member has no history id for a moment, which must not leave a cluster behind. */
+export function clusterKeysOf({ clusters, timeline }: Scene): string[] {
+  const present = clusters.map(({ key }) => key);
+  const all = [...new Set([...present, ...timeline.map(keyOf)])];
+  const hasGone = (key: string): boolean => !all.some((other) => other.startsWith(`${key}-`));
+  return all.filter((key) => present.includes(key) || hasGone(key)).sort();
 }
 
 export function Clusters({ scene }: { scene: Scene }) {
-  const [ids, more] = useFirst(clusterIdsOf(scene), 8);
+  const [ids, more] = useFirst(clusterKeysOf(scene), 8);
   return (
     <>
       {ids.length === 0 && (
@@ -36,29 +41,21 @@ export function Clusters({ scene }: { scene: Scene }) {
   );
 }
 
-function Cluster({ scene, id }: { scene: Scene; id: number }) {
-  const nodes = scene.drivers
-    .flatMap((driver) =>
-      driver.members
-        .filter(({ clusterId }) => clusterId === id)
-        .map((member) => ({ driver, member, phase: phaseOf(driver, member) })),
-    )
+function Cluster({ scene, id }: { scene: Scene; id: string }) {
+  const nodes = (scene.clusters.find(({ key }) => key === id)?.nodes ?? [])
+    .map(({ driver, member }) => ({ driver, member, phase: phaseOf(driver, member) }))
     .sort((a, b) => (a.member.memberId ?? 0) - (b.member.memberId ?? 0));
   const leader = nodes
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
-  // All members have the same consumers, so a view without the leader shows them too.
-  const consumers = [...((leader ?? nodes.find(({ phase }) => phase === 'follower')?.member)?.consumers ?? [])].sort(
-    (a, b) => b.lagMs - a.lagMs || `${a.topic} ${a.name}`.localeCompare(`${b.topic} ${b.name}`),
-  );
   const isServing = leader !== undefined && leader.problems.length === 0;
   const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
-    nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${id} commit`]),
+    nodes.map(({ driver, member }) => [memberText(member), `member ${driver.id}/${member.clusterId} commit`]),
   );
   return (
     <Card
-      title={`Cluster ${id}`}
+      title={clusterText(id)}
       aside={
         <span class={`badge ${isServing ? 'good' : 'warning'}`}>
           {leader
@@ -72,7 +69,7 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
           <Member key={node.driver.id} {...node} />
         ))}
       </div>
-      <Timeline spans={scene.timeline.filter(({ clusterId }) => clusterId === id)} />
+      <Timeline spans={scene.timeline.filter((span) => keyOf(span) === id)} />
       <div class="columns">
         {nodes.length > 0 && <Plot scene={scene} title="Commit rate" lines={lines} format={rateText} />}
         <Table
@@ -84,19 +81,6 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
           }}
         />
       </div>
-      {consumers.length > 0 && (
-        <Table
-          title="Consumers"
-          rows={consumers}
-          columns={{
-            Topic: ({ topic }) => <code>{topic}</code>,
-            Consumer: ({ name }) => <code>{name}</code>,
-            'Messages behind': ({ lagMessages }) => numberText(lagMessages),
-            'Oldest of them': ({ lagMessages, lagMs }) => (lagMessages === 0 ? '–' : durationText(lagMs)),
-            'Dead letters': ({ deadLetterCount }) => deadLetterCount ?? '–',
-          }}
-        />
-      )}
     </Card>
   );
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What all parts of the page draw from. */
-import { explain, type Finding, type Flow, flowsOf } from '@aeron/driver/findings';
+import { type Cluster, clustersOf, explain, type Finding, type Flow, flowsOf } from '@aeron/driver/findings';
 import { createContext } from 'preact';
 import type { Snapshot } from '../src/snapshot/snapshot.ts';
 
 export interface Scene extends Snapshot {
+  readonly clusters: readonly Cluster[];
   readonly flows: readonly Flow[];
   readonly findings: readonly Finding[];
   /** The most urgent finding of each stream that has one. */
@@ -30,6 +31,7 @@ export function sceneOf(snapshot: Snapshot): Scene {
   const findings = [...unreachable, ...explain(snapshot.drivers, flows)];
   return {
     ...snapshot,
+    clusters: clustersOf(snapshot.drivers).sort((a, b) => a.key.localeCompare(b.key)),
     flows,
     findings,
     findingByFlow: new Map(findings.toReversed().map((each) => [each.flowKey, each])),

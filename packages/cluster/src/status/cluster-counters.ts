@@ -314,6 +314,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'service',
     doc: 'Steps of entries that take several duty cycles, such as migrations.',
   },
+  HISTORY_ID: {
+    typeId: 10_233,
+    label: 'Cluster history id',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'The same number on all members of one cluster; 0 if it has none. It tells clusters with the same cluster id apart.',
+  },
   PAUSES: {
     typeId: 10_240,
     label: 'Cluster pauses',

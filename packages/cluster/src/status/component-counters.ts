@@ -25,6 +25,7 @@ export interface ModuleCounters {
   readonly electionState: Counter;
   readonly electionCount: Counter;
   readonly leadershipTermId: Counter;
+  readonly historyId: Counter;
   readonly errors: Counter;
   readonly problems: Counter;
   readonly openSessions: Counter;
@@ -58,6 +59,7 @@ const NAMES = {
   electionState: 'ELECTION_STATE',
   electionCount: 'ELECTION_COUNT',
   leadershipTermId: 'LEADERSHIP_TERM_ID',
+  historyId: 'HISTORY_ID',
   errors: 'CONSENSUS_MODULE_ERRORS',
   clientTimeouts: 'CLIENT_TIMEOUTS',
   maxCycleTime: 'MAX_CYCLE_TIME',

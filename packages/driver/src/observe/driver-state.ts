@@ -108,6 +108,8 @@ export interface ArchiveState {
 
 export interface MemberState {
   readonly clusterId: number;
+  /** The same for all members of one cluster. Null for the reference, and until a new member has joined. */
+  readonly historyId: string | null;
   readonly memberId: number | null;
   readonly role: string;
   readonly moduleState: string;
@@ -127,6 +129,14 @@ export interface MemberState {
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
   /** The named consumers of the topics and events of its typed service that are furthest behind. */
   readonly consumers: readonly ConsumerState[];
+  /** The largest ones. */
+  readonly topics: readonly TopicState[];
+}
+
+export interface TopicState {
+  readonly name: string;
+  readonly published: Reading;
+  readonly bytes: number;
 }
 
 export interface ConsumerState {
@@ -134,6 +144,14 @@ export interface ConsumerState {
   readonly name: string;
   readonly lagMessages: number;
   readonly lagMs: number;
+  /** For how long a message has been due, without planned waits. */
+  readonly overdueMs: number;
+  /** For how long it has had messages, and finished none. */
+  readonly idleMs: number;
+  readonly done: Reading;
+  readonly instanceCount: number;
+  readonly retryingCount: number;
+  readonly delayedCount: number;
   /** Null for a consumer that is not shared. */
   readonly deadLetterCount: number | null;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating.md, as rules. */
 import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
+import { clustersOf, diagnoseConsumer } from './clusters.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -14,9 +15,15 @@ import {
 import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './flows.ts';
 import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
 
-/** @returns the most urgent finding first. */
+/** @returns the most urgent finding first. Among equals, consumers lead, because users wait for them. */
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
   return [
+    ...clustersOf(drivers).flatMap(({ key, witness }) =>
+      (witness?.member.consumers ?? [])
+        .toSorted((a, b) => b.overdueMs - a.overdueMs)
+        .flatMap((consumer) => [...diagnoseConsumer(consumer, key)])
+        .map((found) => ({ ...found, driverId: witness?.driver.id ?? '' })),
+    ),
     ...flows.flatMap((flow) =>
       [...diagnoseFlow(flow, drivers)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
     ),

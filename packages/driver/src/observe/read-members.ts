@@ -11,7 +11,7 @@ import {
   ROLE_NAMES,
 } from '@aeron/codecs/internal';
 import type { CounterType } from './counter-table.ts';
-import type { ConsumerState, DriverState, MemberState } from './driver-state.ts';
+import type { DriverState, MemberState } from './driver-state.ts';
 import { clientOf } from './read-clients.ts';
 import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
@@ -21,6 +21,7 @@ type Streams = Pick<DriverState, 'publications' | 'images'>;
 
 /** Its label is a sample in the text format of Prometheus. See `typed/service/observer.ts` of the cluster. */
 const SERVICE_METRIC = { typeId: 10_030 };
+const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
 const LAG_LABEL = /^consumer_lag_messages(\{topic="([ -~]*)",consumer="([ -~]*)"\})$/;
 
 export function readMembers(sample: Sample, streams: Streams): MemberState[] {
@@ -34,9 +35,11 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
       const one = (type: CounterType) => all(type)[0]?.value ?? 0;
       const electionState = ELECTION_STATE_NAMES[one(MEMBER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
       const commitPosition = one(MEMBER_COUNTERS.COMMIT_POSITION);
+      const historyId = one(MEMBER_COUNTERS.HISTORY_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
       return {
         clusterId,
+        historyId: historyId > 0 ? historyId.toString(16).padStart(12, '0') : null,
         memberId: memberIdOf(sample, clusterId, state.ownerId),
         role: ROLE_NAMES[one(MEMBER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',
@@ -59,19 +62,46 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
           id: value,
           description: label.replace(/^cluster-session:|- clusterId=.*/g, '').trim(),
         })),
-        consumers: readConsumers(sample),
+        ...readTopics(sample, clusterId),
       };
     });
 }
 
-function readConsumers({ table }: Sample): ConsumerState[] {
-  const values = new Map(table.of(SERVICE_METRIC).map(({ label, value }) => [label, value]));
-  return [...values].flatMap(([label, lagMessages]) => {
-    const [, labels, topic = '', name = ''] = LAG_LABEL.exec(label) ?? [];
-    const lagMs = (values.get(`consumer_lag_seconds${labels}`) ?? 0) / 1e6;
-    const deadLetterCount = values.get(`consumer_dead_letters${labels}`) ?? null;
-    return labels === undefined ? [] : { topic, name, lagMessages, lagMs, deadLetterCount };
+function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
+  // Several clusters can share a driver. The counters of a service belong to the same client as its metrics.
+  const services = table.of(MEMBER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
+  const owners = new Set(services.map(({ ownerId }) => ownerId));
+  const metrics = table.of(SERVICE_METRIC).filter(({ ownerId }) => owners.has(ownerId));
+  const values = new Map(metrics.map(({ label, value }) => [label, value]));
+  const topics = [...values].flatMap(([label, count]) => {
+    const [, labels, name = ''] = TOPIC_LABEL.exec(label) ?? [];
+    const bytes = values.get(`topic_bytes${labels}`) ?? 0;
+    return labels === undefined ? [] : { name, published: trends.reading(`${clusterId} ${label}`, count), bytes };
   });
+  const consumers = [...values].flatMap(([label, lagMessages]) => {
+    const [, labels, topic = '', name = ''] = LAG_LABEL.exec(label) ?? [];
+    const metric = (measure: string): number | undefined => values.get(`consumer_${measure}${labels}`);
+    const instanceCount = metric('instances');
+    // The counters of a new consumer appear one by one.
+    if (labels === undefined || instanceCount === undefined) {
+      return [];
+    }
+    const doneCount = metric('done_messages') ?? 0;
+    return {
+      topic,
+      name,
+      lagMessages,
+      lagMs: (metric('lag_seconds') ?? 0) / 1e6,
+      overdueMs: (metric('overdue_seconds') ?? 0) / 1e6,
+      idleMs: trends.heldMs(`idle ${clusterId} ${labels}`, lagMessages > 0, doneCount),
+      done: trends.reading(`done ${clusterId} ${labels}`, doneCount),
+      instanceCount,
+      retryingCount: metric('retrying_messages') ?? 0,
+      delayedCount: metric('delayed_messages') ?? 0,
+      deadLetterCount: metric('dead_letters') ?? null,
+    };
+  });
+  return { topics, consumers };
 }
 
 /** Without the mark file, the default name of the module's client tells it. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes samples and keeps their history. Requests cause samples. Without requests, a slow timer does. */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
-import type { DriverState } from '@aeron/driver/findings';
+import { clustersOf, type DriverState } from '@aeron/driver/findings';
 import type { MachineObserver } from '@aeron/driver/observe';
 import { flowOfSeries, measure } from '../snapshot/series.ts';
 import {
@@ -221,10 +221,10 @@ export class Timeline {
 
   add(timeMs: number, drivers: readonly DriverState[]): void {
     const open = new Map<string, OpenSpan>();
-    for (const driver of drivers) {
-      for (const member of driver.members) {
+    for (const { key: clusterKey, nodes } of clustersOf(drivers)) {
+      for (const { driver, member } of nodes) {
         const { clusterId, memberId, termId } = member;
-        const key = `${driver.id} ${clusterId} ${memberId}`;
+        const key = `${driver.id} ${clusterKey} ${memberId}`;
         const phase = phaseOf(driver, member);
         let span = this.#open.get(key);
         if (
@@ -243,7 +243,7 @@ export class Timeline {
           span.toMs = timeMs;
         }
         if (span?.phase !== phase || (phase !== 'election' && span.termId !== termId)) {
-          span = { clusterId, memberId, termId, phase, fromMs: timeMs, toMs: timeMs };
+          span = { clusterId, clusterKey, memberId, termId, phase, fromMs: timeMs, toMs: timeMs };
           this.#spans.push(span);
         }
         open.set(key, span);

@@ -21,8 +21,20 @@ export function removeAddresses(snapshot: Snapshot): Snapshot {
   return {
     ...snapshot,
     drivers: snapshot.drivers.map((driver) => cleanDriver(driver, rename)),
+    plots: {
+      ...snapshot.plots,
+      series: snapshot.plots.series.map((each) => ({ ...each, name: cleanSeriesName(each.name, rename) })),
+    },
     unreachable: snapshot.unreachable.map(({ machine }) => ({ machine: rename('machine', machine), problem: REMOVED })),
   };
+}
+
+function cleanSeriesName(series: string, rename: Rename): string {
+  const [, start, path = '', measure] = /^((?:topic|consumer) [^/]*)\/(.*) (\w+)$/.exec(series) ?? [];
+  // The name of dead letters has slashes too, and that of a consumer has none.
+  const [, topic = '', consumer] = (series.startsWith('topic') ? /(.*)/ : /(.*)\/(.*)/).exec(path) ?? [];
+  const names = [start, rename('name', topic), consumer === undefined ? [] : rename('name', consumer)].flat();
+  return start === undefined ? series : `${names.join('/')} ${measure}`;
 }
 
 function cleanDriver(driver: DriverState, rename: Rename): DriverState {
@@ -48,6 +60,12 @@ function cleanDriver(driver: DriverState, rename: Rename): DriverState {
     members: driver.members.map((member) => ({
       ...member,
       sessions: member.sessions.map(({ id }) => ({ id, description: REMOVED })),
+      topics: member.topics.map((each) => ({ ...each, name: rename('name', each.name) })),
+      consumers: member.consumers.map((each) => ({
+        ...each,
+        topic: rename('name', each.topic),
+        name: rename('name', each.name),
+      })),
     })),
   };
 }

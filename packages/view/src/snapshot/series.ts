@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The values that have plots. A series is named `<kind> <owner> <measure>`. */
-import { backlogOf, type DriverState, flowsOf } from '@aeron/driver/findings';
+import { backlogOf, clustersOf, type DriverState, flowsOf } from '@aeron/driver/findings';
 
 const PLOTTED_RATES = [
   'BYTES_SENT',
@@ -32,6 +32,15 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
     }
     for (const { clusterId, commit } of members) {
       values.set(`member ${id}/${clusterId} commit`, commit.rate);
+    }
+  }
+  for (const { key, witness } of clustersOf(drivers)) {
+    for (const { name, published } of witness?.member.topics ?? []) {
+      values.set(`topic ${key}/${name} rate`, published.rate);
+    }
+    for (const { topic, name, done, lagMessages } of witness?.member.consumers ?? []) {
+      values.set(`consumer ${key}/${topic}/${name} rate`, done.rate);
+      values.set(`consumer ${key}/${topic}/${name} lag`, lagMessages);
     }
   }
   for (const flow of flowsOf(drivers)) {

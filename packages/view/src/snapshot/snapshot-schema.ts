@@ -63,8 +63,23 @@ const archive = v.object({
   recordings: list(recording),
   replayIds: list(number),
 });
+/** Older views and files lack most of it. */
+const consumer = v.object({
+  topic: text,
+  name: text,
+  lagMessages: number,
+  lagMs: number,
+  overdueMs: v.optional(number, 0),
+  idleMs: v.optional(number, 0),
+  done: v.optional(reading, { value: 0, rate: 0 }),
+  instanceCount: v.optional(number, 0),
+  retryingCount: v.optional(number, 0),
+  delayedCount: v.optional(number, 0),
+  deadLetterCount: maybeNumber,
+});
 const member = v.object({
   clusterId: number,
+  historyId: v.optional(v.nullable(id), null),
   memberId: maybeNumber,
   role: id,
   moduleState: id,
@@ -78,10 +93,8 @@ const member = v.object({
   problems: v.optional(list(text), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
-  consumers: v.optional(
-    list(v.object({ topic: text, name: text, lagMessages: number, lagMs: number, deadLetterCount: maybeNumber })),
-    [],
-  ),
+  consumers: v.optional(list(consumer), []),
+  topics: v.optional(list(v.object({ name: text, published: reading, bytes: number })), []),
 });
 const driver = v.object({
   id,
@@ -113,6 +126,7 @@ const snapshot = v.object({
   timeline: list(
     v.object({
       clusterId: number,
+      clusterKey: v.exactOptional(text),
       memberId: maybeNumber,
       termId: number,
       phase: v.picklist(PHASES),

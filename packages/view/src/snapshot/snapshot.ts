@@ -13,6 +13,8 @@ export type Phase = (typeof PHASES)[number];
 
 export interface Span {
   readonly clusterId: number;
+  /** Older files lack it. */
+  readonly clusterKey?: string;
   readonly memberId: number | null;
   readonly termId: number;
   readonly phase: Phase;

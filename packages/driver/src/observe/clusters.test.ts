@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+import { clustersOf, diagnoseConsumer, standingOf } from './clusters.ts';
+import type { ConsumerState, DriverState } from './driver-state.ts';
+
+const HOUR_MS = 3_600_000;
+const CONSUMER: ConsumerState = {
+  topic: 'hooks',
+  name: 'sender',
+  lagMessages: 3,
+  lagMs: HOUR_MS,
+  overdueMs: 0,
+  idleMs: HOUR_MS,
+  done: { value: 5, rate: 0 },
+  instanceCount: 1,
+  retryingCount: 0,
+  delayedCount: 0,
+  deadLetterCount: 0,
+};
+
+it.each<[Partial<ConsumerState>, string, string[]]>([
+  [{ retryingCount: 1 }, 'waiting', []],
+  [{ delayedCount: 3, instanceCount: 0 }, 'waiting', []],
+  [{ instanceCount: 0, overdueMs: 9000 }, 'waiting', []],
+  [{ instanceCount: 0, overdueMs: 10_000 }, 'stuck', ['CONSUMER_STUCK']],
+  [{ overdueMs: 60_000 }, 'stuck', ['CONSUMER_STUCK']],
+  [{ overdueMs: 60_000, idleMs: 0 }, 'working', []],
+  [{ overdueMs: HOUR_MS, idleMs: 0 }, 'behind', ['CONSUMER_BEHIND']],
+  [{ lagMessages: 0, deadLetterCount: 1 }, 'up to date', ['DEAD_LETTERS']],
+])('a consumer with %j is %s', (facts, state, codes) => {
+  const consumer = { ...CONSUMER, ...facts };
+  expect(standingOf(consumer).state).toBe(state);
+  expect([...diagnoseConsumer(consumer, '0')].map(({ code }) => code)).toEqual(codes);
+});
+
+it.each<[string, (string | null)[], number[], string[][]]>([
+  ['their history ids', ['a', 'b', 'a'], [0, 1, 2], [['d0', 'd2'], ['d1']]],
+  ['their cluster id, without history ids', [null, null], [0, 1], [['d0', 'd1']]],
+  ['nothing, if two without a history id have one member id', [null, null, null], [0, 1, 0], [['d0'], ['d1'], ['d2']]],
+])('groups members by %s', (_, historyIds, memberIds, expected) => {
+  const drivers = historyIds.map((historyId, index) => {
+    const members = [{ clusterId: 0, historyId, memberId: memberIds[index] }];
+    return { id: `d${index}`, status: 'running', members } as unknown as DriverState;
+  });
+  expect(clustersOf(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);
+});

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Which members form a cluster, and why the consumers of its topics wait. See ADR 275. */
+import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
+import { countText, durationText } from './wording.ts';
+
+/** A program that restarts is back sooner. */
+const ABANDONED_MS = 10_000;
+/** Twice the default deadline of a handler. */
+const STUCK_MS = 60_000;
+/** As in the alert AeronConsumerBehind. */
+const BEHIND_MS = 300_000;
+
+export interface ClusterNode {
+  readonly driver: DriverState;
+  readonly member: MemberState;
+}
+
+export interface Cluster {
+  /** It has no blanks, and stays the same while members come and go. */
+  readonly key: string;
+  readonly nodes: readonly ClusterNode[];
+  /** The running member that knows most. All members have the same topics, so it need not be the leader. */
+  readonly witness: ClusterNode | undefined;
+}
+
+/**
+ * Most clusters have the cluster id 0, so the history id tells them apart. The members of the reference have none. If
+ * two of those have the same member id, nothing says which belong together, and each is shown alone.
+ */
+export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
+  const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
+  return [...groupBy(all, ({ member }) => [member.clusterId, member.historyId ?? []].flat().join('-'))]
+    .flatMap(([key, nodes]) => {
+      const ids = nodes.flatMap(({ driver, member }) => (driver.status === 'running' ? (member.memberId ?? []) : []));
+      const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
+      return isAmbiguous ? [...groupBy(nodes, ({ driver }) => `${key}-${driver.id}`)] : [[key, nodes] as const];
+    })
+    .map(([key, nodes]) => ({ key, nodes, witness: witnessOf(nodes) }));
+}
+
+function groupBy(nodes: readonly ClusterNode[], keyOf: (node: ClusterNode) => string): Map<string, ClusterNode[]> {
+  const groups = new Map<string, ClusterNode[]>();
+  for (const node of nodes) {
+    groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), node]);
+  }
+  return groups;
+}
+
+function witnessOf(nodes: readonly ClusterNode[]): ClusterNode | undefined {
+  const rankOf = ({ member }: ClusterNode): number => 2 * member.termId + Number(member.role === 'LEADER');
+  return nodes
+    .filter(({ driver, member }) => driver.status === 'running' && member.electionState === 'CLOSED')
+    .sort((a, b) => rankOf(b) - rankOf(a))[0];
+}
+
+/** The cluster id, and the history id if there is one. */
+export function clusterText(key: string): string {
+  return `Cluster ${key.replace(/-(.*)/, ' ($1)')}`;
+}
+
+export interface ConsumerStanding {
+  /** A planned wait is never worse than `waiting`. */
+  readonly state: 'stuck' | 'behind' | 'waiting' | 'working' | 'up to date';
+  readonly reason: string;
+}
+
+export function standingOf(consumer: ConsumerState): ConsumerStanding {
+  const { lagMessages, overdueMs, instanceCount, retryingCount, delayedCount, done } = consumer;
+  const waited = `a message has been due for ${durationText(overdueMs)}`;
+  if (lagMessages === 0) {
+    return { state: 'up to date', reason: instanceCount === 0 ? 'no instance runs' : '' };
+  }
+  if (instanceCount === 0) {
+    return overdueMs >= ABANDONED_MS
+      ? { state: 'stuck', reason: `no instance runs, and ${waited}` }
+      : { state: 'waiting', reason: 'no instance runs' };
+  }
+  if (overdueMs >= STUCK_MS && consumer.idleMs >= ABANDONED_MS) {
+    return { state: 'stuck', reason: `it runs but finishes nothing, and ${waited}` };
+  }
+  if (overdueMs >= BEHIND_MS) {
+    return { state: 'behind', reason: waited };
+  }
+  const waits = [
+    retryingCount > 0 ? `${countText(retryingCount, 'message')} waiting for a retry` : [],
+    delayedCount > 0 ? `${countText(delayedCount, 'message')} delayed` : [],
+  ].flat();
+  return { state: waits.length > 0 && done.rate === 0 ? 'waiting' : 'working', reason: waits.join(', ') };
+}
+
+export function* diagnoseConsumer(consumer: ConsumerState, clusterKey: string): Generator<Diagnosis> {
+  const { topic, name, deadLetterCount } = consumer;
+  const { state, reason } = standingOf(consumer);
+  const subject = `The consumer ${name} of the topic ${topic}`;
+  const where = `${clusterText(clusterKey)}: aeron-topics`;
+  if (state === 'stuck' || state === 'behind') {
+    yield {
+      code: state === 'stuck' ? 'CONSUMER_STUCK' : 'CONSUMER_BEHIND',
+      severity: state === 'stuck' ? 'critical' : 'warning',
+      text: `${subject} is ${state}: ${reason}.`,
+      advice: `${where} why shows its instances and its oldest messages.`,
+    };
+  }
+  if ((deadLetterCount ?? 0) > 0) {
+    yield {
+      code: 'DEAD_LETTERS',
+      severity: 'warning',
+      text: `${subject} has given up on ${countText(deadLetterCount ?? 0, 'message')}.`,
+      advice: `${where} dead shows them, and aeron-topics redeliver sends them back.`,
+    };
+  }
+}
