@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-topics` as an operator uses it, beside programs with drivers of their own. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
 import { MachineObserver } from '@aeron/driver/observe';
@@ -133,7 +133,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),
   );
   expect(await tool('lag')).toMatch(
-    /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* idle +-\n$/,
+    /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* no instance +-\n$/,
   );
   expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
   expect(await tool('redeliver trips billing')).toBe('0 dead letters sent back to billing: 1\n');
@@ -142,6 +142,36 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   expect(rowsOf(await tool('reset trips journal 3 --json'))).toMatchObject([{ offset: 3, lagMessages: 1 }]);
   stop.abort();
   await working;
+});
+
+it('says why a consumer is stuck, and gets it going', async () => {
+  const hooks = await client.topic('hooks');
+  let failureCount = 0;
+  const working = hooks
+    .work('sender', { backoff: '1h', onError: () => undefined }, () =>
+      Promise.reject(new Error(`503 no. ${++failureCount}`)),
+    )
+    .catch((error) => error.code);
+  const untilRetrying = (count: number) =>
+    until(
+      async () => failureCount === count && (await hooks.consumers())[0]?.retryingCount === 1,
+      'a retry',
+      LIMIT_MS / 2,
+    );
+  await hooks.publish('secret', { key: 'shop-7' });
+  await untilRetrying(1);
+  const output = await tool('why hooks');
+  expect(output).toMatch(/^0 topic=hooks consumer=sender lag=1 .*: retrying\n/);
+  expect(output).toMatch(/\n +0 +shop-7 .* retry +1 +in [\d.]+ (h|min) +.*503 no\. 1\n$/);
+  const [, instance, host, pid] = /\n +(\d+) +(\S+) +(\d+) +0\n/.exec(output) ?? [];
+  expect([host, Number(pid)]).toEqual([hostname().slice(0, 64), process.pid]);
+  expect(await tool('retry hooks sender')).toBe('0 messages that are due now: 1\n');
+  await untilRetrying(2);
+  expect(await tool('skip hooks sender 0')).toBe('0 skipped: consumer=sender offset=0\n');
+  expect(await tool('why hooks')).toBe('0 no consumer has messages left\n');
+  expect(await tool(`evict hooks sender ${instance}`)).toMatch(/^0 evicted/);
+  expect(await working).toBe('FENCED');
+  await hooks.delete();
 });
 
 it('a trace goes from the producer into the worker', async () => {

@@ -36,7 +36,9 @@ const HEALTHY: Readonly<Record<string, string>> = {
   aeron_cluster_member_disk_level: '0+0',
   aeron_cluster_disk_level: '0+0',
   aeron_backup_success_timestamp_seconds: '0+60',
-  'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+0',
+  // A message waits for a retry or for its time, which must fire no alert.
+  'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+60',
+  'aeron_service_consumer_overdue_seconds topic="trips",consumer="billing"': '2+0',
   'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '0+0',
 };
 
@@ -55,7 +57,7 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
   AeronSharedMemoryLow: { aeron_shared_memory_free_bytes: '1000000+0' },
   AeronServiceLimitNear: { 'aeron_service_used name="tableMemoryLength"': '90+0' },
   AeronBackupOld: { aeron_backup_success_timestamp_seconds: '-93600+0' },
-  AeronConsumerBehind: { 'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+60' },
+  AeronConsumerBehind: { 'aeron_service_consumer_overdue_seconds topic="trips",consumer="billing"': '2+60' },
   AeronDeadLetters: { 'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '1+0' },
 };
 

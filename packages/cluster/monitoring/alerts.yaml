@@ -104,12 +104,12 @@ groups:
   - name: aeron-topics
     rules:
       - alert: AeronConsumerBehind
-        expr: 'max by (job, topic, consumer) (aeron_service_consumer_lag_seconds) > 300'
+        expr: 'max by (job, topic, consumer) (aeron_service_consumer_overdue_seconds) > 300'
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The consumer {{ $labels.consumer }} of the topic {{ $labels.topic }} is more than 5 minutes behind.'
-          description: 'Check that its program runs. `aeron-topics lag` shows all consumers.'
+          summary: 'The consumer {{ $labels.consumer }} of the topic {{ $labels.topic }} has a message that has been due for more than 5 minutes.'
+          description: '`aeron-topics why` shows its instances and its oldest messages.'
       - alert: AeronDeadLetters
         expr: 'max by (job, topic, consumer) (aeron_service_consumer_dead_letters) > 0'
         labels: { severity: warning }

@@ -91,10 +91,12 @@ export type {
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
 export type { DamagedMessages } from './wire/damage.ts';
 export type { ServiceStatus } from './wire/envelope.ts';
+export type { Inspection, InstanceInfo, WaitingMessage } from './wire/inspection.ts';
 export type { MessageHeaders } from './wire/records.ts';
 export type {
   CallerInfo,
   ConsumerInfo,
+  ConsumerPlace,
   Grant,
   Removed,
   TopicAccess,

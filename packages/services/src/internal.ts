@@ -117,6 +117,13 @@ export {
 } from './wire/envelope.ts';
 export { fieldProblemOf, isName } from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
+export {
+  type Inspection,
+  type InstanceInfo,
+  MAX_INSPECTED_INSTANCES,
+  MAX_INSPECTED_MESSAGES,
+  type WaitingMessage,
+} from './wire/inspection.ts';
 export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
 export {
   bufferOf,
@@ -151,6 +158,7 @@ export {
 export {
   type CallerInfo,
   type ConsumerInfo,
+  type ConsumerPlace,
   checkpointText,
   deadLetterTopicOf,
   EVENTS_TOPIC,

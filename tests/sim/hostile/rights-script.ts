@@ -25,8 +25,8 @@ const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGT
 const JUNK_LENGTH = 160 * KIB;
 const JUNK_LENGTH_PER_MS = 2;
 const WAIT = { timeoutMs: 5000 };
-/** A key can have 500 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
-const CLOSING_MS = 500 * 4 * STEP_MS;
+/** A key can have 1000 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
+const CLOSING_MS = 1000 * 4 * STEP_MS;
 /** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
 const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
 const READING_CALLS: readonly BuiltInName[] = ['aeron.topic', 'aeron.consumers', 'aeron.locate', 'aeron.read'];
@@ -174,7 +174,7 @@ async function protectedState(operator: Client, rights: readonly TopicRight[]): 
   }
   for (const name of rights.includes('consume') ? ['private'] : ['private', 'open']) {
     const consumers = await (await operator.topic(name)).consumers();
-    state.push(consumers.map((consumer) => ({ ...consumer, lagMs: 0 })));
+    state.push(consumers.map((consumer) => ({ ...consumer, lagMs: 0, overdueMs: 0 })));
   }
   return JSON.stringify(state);
 }

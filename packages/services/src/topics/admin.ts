@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls by which an operator decides who may use which topics (ADR 254), and deals with damage (ADR 262). */
+/** The calls of an operator: for rights (ADR 254), damage (ADR 262), and consumers that are stuck (ADR 275). */
 import { type CallOptions, invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';
+import type { Inspection } from '../wire/inspection.ts';
 import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
 import { refuseUnknown, type TopicLink } from './topic-link.ts';
 
@@ -69,6 +70,35 @@ export interface AdminCalls {
    * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<DamagedPart[]>;
+  /**
+   * Shows the instances of a consumer and its oldest messages. For this call and the next three, the right `manage` on
+   * the topic is enough.
+   */
+  inspect(topic: string, consumer: string, options?: CallOptions): Promise<Inspection>;
+  /**
+   * Ends the wait of one message for its retry or its time. Without an offset, it ends all waits for retries.
+   *
+   * @returns the number of messages.
+   */
+  retryNow(
+    topic: string,
+    consumer: string,
+    options?: CallOptions & { readonly offset?: number | undefined; readonly isSentBack?: boolean | undefined },
+  ): Promise<number>;
+  /**
+   * Lets a consumer go on without a message, which does not become a dead letter. A single consumer can skip only its
+   * next one.
+   *
+   * @throws CallError INVALID_INPUT if the message is done, or waits for an earlier one.
+   */
+  skip(
+    topic: string,
+    consumer: string,
+    offset: number,
+    options?: CallOptions & { readonly isSentBack?: boolean | undefined },
+  ): Promise<void>;
+  /** Gives the messages of an instance to others. Its loop fails with FENCED. @param instance an id of `inspect`. */
+  evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
 }
 
 async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
@@ -99,6 +129,25 @@ export function adminCalls(link: TopicLink): AdminCalls {
         ({ name }) => name,
       ),
     verify: async (topic, options) => (await findDamage(link, topic, options)).map(({ part }) => part),
+    inspect: (topic, consumer, options) => link.query('aeron.inspect', { topic, consumer }, options),
+    async retryNow(topic, consumer, given = {}) {
+      refuseUnknown('retryNow', given, ['offset', 'isSentBack', 'signal', 'timeoutMs']);
+      const { offset = null, isSentBack = false, ...options } = given;
+      for (let count = 0, fromId = 0; ; ) {
+        const step = await link.command('aeron.retryNow', { topic, consumer, offset, isSentBack, fromId }, options);
+        count += step.count;
+        if (step.nextId === null) {
+          return count;
+        }
+        fromId = step.nextId;
+      }
+    },
+    async skip(topic, consumer, offset, given = {}) {
+      refuseUnknown('skip', given, ['isSentBack', 'signal', 'timeoutMs']);
+      const { isSentBack = false, ...options } = given;
+      await link.command('aeron.skip', { topic, consumer, offset, isSentBack }, options);
+    },
+    evict: (topic, consumer, instance, options) => link.command('aeron.evict', { topic, consumer, instance }, options),
     async acceptLoss(topic, given = {}) {
       refuseUnknown('acceptLoss', given, ['force', 'signal', 'timeoutMs']);
       const { force = false, ...options } = given;

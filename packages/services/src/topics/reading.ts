@@ -358,9 +358,13 @@ class Tenure {
 }
 
 /** Waits until this instance has the name. */
-async function acquire(source: Source, consumer: string, { from, signal }: ConsumePlan, checkHistory: () => void) {
+async function acquire(
+  source: Source,
+  consumer: string,
+  { from, signal, instance }: ConsumePlan & { readonly instance: number },
+  checkHistory: () => void,
+) {
   const { link, topic } = source;
-  const instance = link.host.randomInt32() >>> 0;
   for (;;) {
     signal?.throwIfAborted();
     checkHistory();
@@ -436,11 +440,12 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
   const { link, topic } = source;
   const { signal } = plan;
   const checkHistory = link.watchHistory(topic, consumer);
+  const instance = link.host.randomInt32() >>> 0;
   while (!link.isClosing) {
     let tenure: Tenure | undefined;
     let cursor: Cursor | undefined;
     try {
-      const acquired = await acquire(source, consumer, plan, checkHistory);
+      const acquired = await acquire(source, consumer, { ...plan, instance }, checkHistory);
       tenure = acquired.tenure;
       if (acquired.lost !== null && plan.checkpoint === undefined) {
         const facts = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
@@ -474,7 +479,8 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
       if (!signal?.aborted) {
         checkHistory();
       }
-      if (!hasCode(error, 'FENCED')) {
+      // Only an instance that an operator has evicted is fenced before it has the name.
+      if (!hasCode(error, 'FENCED') || tenure === undefined) {
         return rethrowUnlessClosed(error, signal);
       }
       const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;

@@ -3,7 +3,7 @@
 import type { Duration, Size } from '@aeron/core/portable';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
-import type { ConsumerInfo, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
+import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
@@ -158,7 +158,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /** As without options. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /** Moves a consumer. Its instances go on there. */
-  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<Omit<ConsumerInfo, 'lagMs'>>;
+  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace>;
   /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**

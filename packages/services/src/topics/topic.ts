@@ -6,6 +6,7 @@ import { type CallOptions, invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import {
   type ConsumerInfo,
+  type ConsumerPlace,
   deadLetterTopicOf,
   EVENTS_TOPIC,
   MAX_FILTER_COUNT,
@@ -174,7 +175,7 @@ class TopicHandle {
     );
   }
 
-  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<Omit<ConsumerInfo, 'lagMs'>> {
+  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace> {
     const named = this.#named(consumer);
     const from = await this.#link.locate(named.topic, startOf(this.#link, 'to', to), options);
     return this.#link.command('aeron.reset', { ...named, from }, options);

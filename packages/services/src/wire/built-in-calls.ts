@@ -22,12 +22,14 @@ import {
   textUpTo,
   type ValuesOf,
 } from './fields.ts';
+import type { Inspection } from './inspection.ts';
 import { POOLS, type Pool } from './pools.ts';
 import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
   type Acquired,
   type CallerInfo,
   type ConsumerInfo,
+  type ConsumerPlace,
   type Grant,
   type KnownStart,
   MAX_ACCESS_COUNT,
@@ -328,7 +330,7 @@ export const BUILT_IN_CALLS = {
     kind: 'command',
     doc: 'Moves a consumer.',
     fields: { ...OF_CONSUMER, from: KNOWN_START },
-    result: plain<Omit<ConsumerInfo, 'lagMs'>>('a `ConsumerInfo` without `lagMs`'),
+    result: plain<ConsumerPlace>('a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`'),
     right: 'consume',
     grows: ['heldMemoryLength'],
     work: RARE_WORK,
@@ -349,6 +351,33 @@ export const BUILT_IN_CALLS = {
     result: plain<number>('their number'),
     right: 'consume',
     grows: ['heldMemoryLength'],
+    work: RARE_WORK,
+  },
+  'aeron.retryNow': {
+    kind: 'command',
+    doc: 'Ends the wait of the message at `offset` for its retry or its time. With nil, it ends up to 10,000 waits for retries. `fromId` is 0, or the `nextId` of the call before.',
+    fields: { ...OF_CONSUMER, offset: orNull(COUNT), isSentBack: FLAG, fromId: COUNT },
+    result: plain<{ readonly count: number; readonly nextId: number | null }>('`{ count, nextId }`'),
+    right: 'manage',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.skip': {
+    kind: 'command',
+    doc: 'Lets a consumer go on without one message that waits for no earlier one. It writes no dead letter.',
+    fields: { ...OF_CONSUMER, offset: COUNT, isSentBack: FLAG },
+    result: NOTHING,
+    right: 'manage',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.evict': {
+    kind: 'command',
+    doc: 'Takes the messages or the name of a consumer away from an instance, whose loop then fails with `FENCED`.',
+    fields: { ...OF_CONSUMER, instance: COUNT },
+    result: NOTHING,
+    right: 'manage',
+    grows: [],
     work: RARE_WORK,
   },
   'aeron.grant': {
@@ -411,6 +440,15 @@ export const BUILT_IN_CALLS = {
     fields: { ...OF_TOPIC, ...PAGED },
     result: plain<readonly ConsumerInfo[]>('a list of `ConsumerInfo`'),
     right: 'read',
+    grows: [],
+    work: 0,
+  },
+  'aeron.inspect': {
+    kind: 'query',
+    doc: 'Shows the instances of a consumer, and the oldest messages that it has not done, without their values.',
+    fields: OF_CONSUMER,
+    result: plain<Inspection>('an `Inspection`'),
+    right: 'manage',
     grows: [],
     work: 0,
   },

@@ -146,6 +146,14 @@ export interface ConsumerInfo {
   readonly lagMessages: number;
   /** The age of the oldest of them. */
   readonly lagMs: number;
+  /** For how long a message has been due. The wait for a retry, or for the time of a message, does not count. */
+  readonly overdueMs: number;
+  /** The messages that wait for a retry. */
+  readonly retryingCount: number;
+  /** The messages that wait for their time, as far as the workers have come. */
+  readonly delayedCount: number;
+  /** Its workers that are connected. For a single consumer, it is 1 while a loop has the name. */
+  readonly instanceCount: number;
   /** Whether an instance has the name, or a worker has a message. */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that it lacks. Then it must be reset. */
@@ -157,6 +165,9 @@ export interface ConsumerInfo {
   /** Whether it looks at no newer messages, because its waiting messages use up `heldMemoryLength`. */
   readonly isAtLimit: boolean;
 }
+
+/** The part of a `ConsumerInfo` that needs no clock. */
+export type ConsumerPlace = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
  * A place between two messages. The fingerprint stands for all messages before it. A restored cluster uses offsets

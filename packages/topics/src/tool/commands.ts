@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-topics that are clients of a server. */
 
-import type { Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
+import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import {
@@ -17,7 +17,10 @@ import {
   callerTable,
   consumerTable,
   grantTable,
+  inspectionLines,
   messageLine,
+  parseCount,
+  parseOffset,
   parsePlace,
   parseRights,
   partText,
@@ -146,19 +149,42 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     group: 'Consumers',
     usage: '[topic]',
     doc: 'Shows how far each named consumer is behind, in messages and in time.',
-    async run(call, name?: string) {
-      const { client, signal } = call;
-      const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
-      // The list also has topics to which this client may only publish.
-      const consumersOf = async (each: string) =>
-        (await open(call, each)).consumers({ signal }).catch((error) => {
-          if (name !== undefined || error.code !== 'FORBIDDEN') {
-            throw error;
-          }
-          call.warn(`this key may not read a topic, so its consumers are left out: topic=${each}`);
-          return [];
-        });
-      await show(call, (await Promise.all(names.map(consumersOf))).flat(), consumerTable);
+    run: async (call, name?: string) => show(call, await consumersOf(call, name), consumerTable),
+  },
+  why: {
+    group: 'Consumers',
+    usage: '[topic] [consumer]',
+    doc: 'Shows why consumers wait: their instances, and their oldest messages with attempts and errors.',
+    run: why,
+  },
+  retry: {
+    group: 'Consumers',
+    usage: '<topic> <consumer> [offset]',
+    doc: 'Ends the wait of a message, or of all that wait for a retry.',
+    async run(call, topic, consumer, text?: string) {
+      const place = text === undefined ? {} : parseOffset(text);
+      const count = await call.client.admin.retryNow(topic, consumer, { ...place, signal: call.signal });
+      await show(call, [{ topic, consumer, count }], () => [`messages that are due now: ${count}`]);
+    },
+  },
+  skip: {
+    group: 'Consumers',
+    usage: '<topic> <consumer> <offset>',
+    doc: 'Lets a consumer go on without a message. That does not become a dead letter.',
+    async run(call, topic, consumer, text) {
+      const { offset, isSentBack } = parseOffset(text);
+      await call.client.admin.skip(topic, consumer, offset, { isSentBack, signal: call.signal });
+      await show(call, [{ topic, consumer, offset }], () => [`skipped: consumer=${consumer} offset=${offset}`]);
+    },
+  },
+  evict: {
+    group: 'Consumers',
+    usage: '<topic> <consumer> <instance>',
+    doc: 'Ends the loop of an instance that why shows, and gives its messages to others.',
+    async run(call, topic, consumer, text) {
+      const instance = parseCount('instance', text);
+      await call.client.admin.evict(topic, consumer, instance, { signal: call.signal });
+      await show(call, [{ topic, consumer, instance }], () => [`evicted: consumer=${consumer} instance=${instance}`]);
     },
   },
   reset: {
@@ -283,6 +309,44 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
 };
+
+async function consumersOf(call: ToolCall, name: string | undefined): Promise<ConsumerInfo[]> {
+  const { client, signal } = call;
+  const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
+  // The list also has topics to which this client may only publish.
+  const ofTopic = async (each: string) =>
+    (await open(call, each)).consumers({ signal }).catch((error) => {
+      if (name !== undefined || error.code !== 'FORBIDDEN') {
+        throw error;
+      }
+      call.warn(`this key may not read a topic, so its consumers are left out: topic=${each}`);
+      return [];
+    });
+  return (await Promise.all(names.map(ofTopic))).flat();
+}
+
+async function why(call: ToolCall, topic?: string, name?: string): Promise<void> {
+  const consumers = (await consumersOf(call, topic))
+    .filter((each) => (name === undefined ? each.lagMessages > 0 : each.name === name))
+    .sort((a, b) => b.overdueMs - a.overdueMs);
+  if (consumers.length === 0 && name !== undefined) {
+    throw new ConfigurationError(`there is no such consumer: topic=${topic} consumer=${name}`);
+  }
+  if (consumers.length === 0) {
+    await show(call, [], () => ['no consumer has messages left']);
+  }
+  for (const [index, each] of consumers.entries()) {
+    const found = await call.client.admin.inspect(each.topic, each.name, { signal: call.signal }).catch((error) => {
+      if (topic !== undefined || error.code !== 'FORBIDDEN') {
+        throw error;
+      }
+      call.warn(`this key may not manage a topic, so details are left out: topic=${each.topic} consumer=${each.name}`);
+      return { instances: [], messages: [] };
+    });
+    const lines = inspectionLines(each, found, call.nowMs);
+    await show(call, [{ ...each, ...found }], () => (index === 0 ? lines : ['', ...lines]));
+  }
+}
 
 async function create(call: ToolCall, name: string): Promise<void> {
   const { client, signal } = call;

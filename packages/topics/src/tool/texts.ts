@@ -5,6 +5,7 @@ import type {
   ConsumerInfo,
   DamagedPart,
   Grant,
+  Inspection,
   Message,
   Position,
   TopicEncoding,
@@ -18,6 +19,9 @@ import type { ToolSettings } from './tool-settings.ts';
 
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
 export const RIGHTS = `the word "all", or a list such as read,consume. The rights are ${TOPIC_RIGHTS.join(', ')}`;
+
+/** It marks the offset of a dead letter that was sent back. */
+const SENT_BACK = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** A terminal would act on these, and a producer chooses them. */
@@ -38,6 +42,20 @@ export function parsePlace(text: string, nowMs: number): Position {
     throw new ConfigurationError(`expected ${PLACES}: place=${text}`);
   }
   return new Date(Math.max(0, timeMs));
+}
+
+/** @throws ConfigurationError. */
+export function parseCount(name: string, text: string): number {
+  if (!/^\d+$/.test(text)) {
+    throw new ConfigurationError(`expected a whole number: ${name}=${text}`);
+  }
+  return Number(text);
+}
+
+/** An offset as `why` shows it. @throws ConfigurationError. */
+export function parseOffset(text: string): { readonly offset: number; readonly isSentBack: boolean } {
+  const isSentBack = text.startsWith(SENT_BACK);
+  return { offset: parseCount('offset', text.slice(isSentBack ? SENT_BACK.length : 0)), isSentBack };
 }
 
 /** @throws ConfigurationError. */
@@ -133,17 +151,47 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
     each.lagMessages,
     durationText(each.lagMs),
     each.kind === 'shared' ? each.deadLetterCount : '-',
-    stateOf(each),
+    stateText(each),
     each.owner || '-',
   ]);
   return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE', 'OWNER'], ...rows]);
 }
 
-function stateOf({ hasLostMessages, isAtLimit, isActive }: ConsumerInfo): string {
-  if (hasLostMessages) {
-    return 'retention has passed it; reset it';
-  }
-  return isAtLimit ? 'at the limit heldMemoryLength; newer messages wait' : isActive ? 'active' : 'idle';
+function stateText(consumer: ConsumerInfo): string {
+  const states = {
+    'retention has passed it; reset it': consumer.hasLostMessages,
+    'no instance': consumer.instanceCount === 0,
+    'at the limit heldMemoryLength; newer messages wait': consumer.isAtLimit,
+    retrying: consumer.retryingCount > 0,
+    active: consumer.isActive,
+    delayed: consumer.delayedCount > 0,
+  };
+  return Object.entries(states).find(([, applies]) => applies)?.[0] ?? 'idle';
+}
+
+export function inspectionLines(consumer: ConsumerInfo, { instances, messages }: Inspection, nowMs: number): string[] {
+  const { topic, name, lagMessages, lagMs } = consumer;
+  const tableOf = (heading: readonly string[], rows: readonly (readonly unknown[])[]): string[] =>
+    rows.length === 0 ? [] : columns([heading, ...rows]).map((line) => `  ${line}`);
+  return [
+    `topic=${topic} consumer=${name} lag=${lagMessages} oldest=${durationText(lagMs)}: ${stateText(consumer)}`,
+    ...tableOf(
+      ['INSTANCE', 'HOST', 'PROCESS', 'HOLDS'],
+      instances.map(({ id, host, pid, heldCount }) => [id, host || '-', pid, heldCount ?? '-']),
+    ),
+    ...tableOf(
+      ['OFFSET', 'KEY', 'AGE', 'STATE', 'ATTEMPTS', 'NEXT ATTEMPT', 'LAST ERROR'],
+      messages.map((each) => [
+        each.isSentBack ? `${SENT_BACK}${each.offset}` : each.offset,
+        each.key ?? '-',
+        each.timeMs === null ? '-' : durationText(Math.max(0, nowMs - each.timeMs)),
+        each.instance === null ? each.state : `${each.state} by ${each.instance}`,
+        consumer.kind === 'shared' ? each.deliveryCount : '-',
+        each.nextAttemptMs === null ? '-' : `in ${durationText(Math.max(0, each.nextAttemptMs - nowMs))}`,
+        each.lastError ?? '-',
+      ]),
+    ),
+  ];
 }
 
 export function partText(part: DamagedPart): string {

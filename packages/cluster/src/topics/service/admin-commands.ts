@@ -171,7 +171,7 @@ function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: s
     }
     for (const consumer of topic.consumers.values()) {
       if (consumer.kind === 'shared') {
-        new SharedWork(call, consumer).evictWorkersOf(caller);
+        new SharedWork(call, consumer).evictWorkers((instance) => instance.caller === caller);
       }
     }
   }

@@ -19,8 +19,14 @@ import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { Guard } from './guard.ts';
 import { TOPIC_COMMANDS } from './topic-commands.ts';
 import type { TopicDependencies } from './topic-host.ts';
+import { UNBLOCK_COMMANDS } from './unblock-commands.ts';
 
-const HANDLERS: CommandHandlers<BuiltInCommand> = { ...TOPIC_COMMANDS, ...CONSUMER_COMMANDS, ...ADMIN_COMMANDS };
+const HANDLERS: CommandHandlers<BuiltInCommand> = {
+  ...TOPIC_COMMANDS,
+  ...CONSUMER_COMMANDS,
+  ...ADMIN_COMMANDS,
+  ...UNBLOCK_COMMANDS,
+};
 export const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
 
 type Sent = Pick<Command, 'input' | 'idempotencyKey' | 'step'>;

@@ -20,10 +20,12 @@ import {
 import { reject } from '../../machine/budgets.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
-import { consumerInfo, type Topic, topicInfo } from '../store/topic.ts';
+import { timedInfoOf } from '../store/consumer-waits.ts';
+import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
-import { readFrom, verifyFrom } from './read-messages.ts';
+import { inspectConsumer } from './inspect-consumer.ts';
+import { answerLengthOf, readFrom, verifyFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
@@ -65,10 +67,18 @@ const HANDLERS: QueryHandlers = {
     const topic = topics.get(input.topic);
     const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
     return pageOf(topic.consumers, input, (each) =>
-      guard.maySeeConsumer(topic, each.name)
-        ? { ...consumerInfo(topic, each), lagMs: topics.readerOf(topic).lagMsOf(each, nowMs) }
-        : undefined,
+      guard.maySeeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
     );
+  },
+
+  'aeron.inspect'({ dependencies: { cluster, executor }, topics, origin }, input) {
+    const topic = topics.get(input.topic);
+    if (origin.at === 'standby') {
+      return rejectConsumer();
+    }
+    const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
+    const maxLength = answerLengthOf(origin.session);
+    return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxLength });
   },
 
   'aeron.locate'({ topics, origin }, { topic: name, from }) {

@@ -25,6 +25,7 @@ import {
   deadLettersOf,
   offsetOf,
   type RootTopic,
+  refuseEvicted,
   rejectKind,
   type SharedConsumer,
   type SingleConsumer,
@@ -44,6 +45,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.acquire'(call, { topic: topicName, consumer: name, from, instance, host, pid }) {
     const { topics, sessionId, moment } = call;
     const topic = topics.get(topicName);
+    refuseEvicted(topic, name, instance);
     const existing = topic.consumers.get(name);
     if (existing?.kind === 'shared') {
       return rejectKind(topic, existing);
@@ -112,6 +114,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     if (topic.kind === 'deadLetters') {
       reject('INVALID_INPUT', `dead letters can be read, consumed or sent back, but not shared: topic=${topicName}`);
     }
+    refuseEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
     const facts = existing ?? checkNewConsumer(call, topic, name, from);
     const known = existing?.deliveries.workers.instances.get(id);
@@ -229,7 +232,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   },
 };
 
-type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'offset'>;
+type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'evicted' | 'offset'>;
 
 /** @throws Rejection LIMIT_REACHED or UNKNOWN_CONSUMER, and what `offsetOf` throws. */
 function checkNewConsumer(
@@ -244,7 +247,7 @@ function checkNewConsumer(
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
   requireRoom('consumerNames', topics.holdings.consumerNames.usageOf(owner, POOLS.consumerNames.limit));
   requireRoom('topicConsumers', topic.consumerShares.usageOf(owner, POOLS.topicConsumers.limit));
-  return { name, owner, hasOtherUsers: false, offset: offsetOf(topic, from) };
+  return { name, owner, hasOtherUsers: false, evicted: [], offset: offsetOf(topic, from) };
 }
 
 function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic: RootTopic, facts: NewConsumer) {

@@ -206,7 +206,7 @@ export class Guard {
       case 'consume':
         return isDeadLetters || consumer !== null ? mayUseAll() : this.#maySeeAnyEvent() || this.#hasRole('admin');
       case 'manage':
-        return isDeadLetters && this.#hasRole('admin');
+        return (isDeadLetters || consumer !== null) && this.#hasRole('admin');
       case 'delete':
         return isDeadLetters && mayUseAll();
     }

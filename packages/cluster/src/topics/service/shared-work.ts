@@ -18,7 +18,7 @@ import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { BLOCK_LENGTH } from '../store/segment-format.ts';
 import type { DeadLetters, RootTopic, SharedConsumer, Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
-import type { Lease } from '../store/workers.ts';
+import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
@@ -191,10 +191,10 @@ export class SharedWork implements Supply {
     return !fits || described.rows.length > 0;
   }
 
-  evictWorkersOf(caller: string): void {
+  evictWorkers(isMeant: (instance: Instance) => boolean): void {
     const { deliveries } = this.#consumer;
     for (const instance of deliveries.workers.instances.values()) {
-      if (instance.caller === caller) {
+      if (isMeant(instance)) {
         deliveries.evict(instance, this.#circumstances);
         this.#topics.dueWork.add(this.#consumer);
       }

@@ -611,6 +611,7 @@ it('a command makes only those pools grow that its row names', () => {
   const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
     'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
     'aeron.acquire': () => codeOf('aeron.publish', { topic: 't', records: recordOf(0) }),
+    'aeron.evict': () => codeOf('aeron.acquire', { ...named, from: 'start', ...ORIGIN }),
     'aeron.take': () => (taken = take({ count: 2 }).messages),
     'aeron.reset': () => {
       take({ isStopping: true, done: taken });
@@ -636,6 +637,9 @@ it('a command makes only those pools grow that its row names', () => {
     },
     'aeron.redeliver': () => OF,
     'aeron.reset': () => ({ ...OF, from: { offset: 0 } }),
+    'aeron.retryNow': () => ({ ...OF, offset: null, isSentBack: false, fromId: 0 }),
+    'aeron.skip': () => ({ ...named, offset: 1, isSentBack: false }),
+    'aeron.evict': () => ({ ...named, instance: ORIGIN.instance }),
     'aeron.dropConsumer': () => OF,
     'aeron.grant': () => grant,
     'aeron.revoke': () => grant,

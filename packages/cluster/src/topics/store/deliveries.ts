@@ -58,6 +58,8 @@ export const IS_DONE = 8;
 export const IS_SUSPECT = 16;
 /** Its worker has said that it runs this suspect now. */
 const IS_ON_TRIAL = 32;
+/** Its age says nothing about its consumer. */
+export const WAS_DELAYED = 64;
 
 /** A message whose publishes were refused has not failed, so the options of the consumer do not apply. */
 const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
@@ -209,6 +211,7 @@ export class Deliveries {
   delay(row: number, dueMs: number): void {
     this.table.columns.mark[row] = dueMs;
     this.table.columns.state[row] = DELAYED;
+    this.table.columns.flags[row] |= WAS_DELAYED;
     this.table.ready.push(row);
   }
 
@@ -394,6 +397,35 @@ export class Deliveries {
     }
     this.workers.review(instance);
     return dueMs;
+  }
+
+  /** Whether a message waits for no earlier one that is not done. */
+  isNext(row: number): boolean {
+    const { state, flags } = this.table.columns;
+    return state[row] === DELAYED || (flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT;
+  }
+
+  /** An operator ends a message that `isNext`. That is like the late report of a worker that never held it. */
+  skip(row: number, nowMs: number): void {
+    const { id, state } = this.table.columns;
+    if (state[row] === DELAYED) {
+      this.end(row, nowMs);
+    } else {
+      this.done(Number.POSITIVE_INFINITY, id[row], nowMs);
+    }
+  }
+
+  /** An operator ends the wait of a message that is in a queue. */
+  hasten(row: number, nowMs: number): void {
+    const { mark, state } = this.table.columns;
+    const isDelayed = state[row] === DELAYED;
+    const dueMark = Math.min(mark[row], nowMs);
+    this.takeOut(row);
+    if (isDelayed) {
+      this.delay(row, dueMark);
+    } else {
+      this.put(row, dueMark, nowMs);
+    }
   }
 
   /** Takes all messages from a worker at once, and forgets it. */

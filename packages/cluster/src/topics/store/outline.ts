@@ -78,6 +78,23 @@ export class Outline {
     return this.#view.getFloat64(this.#start + 12, true);
   }
 
+  /** @returns 0 if the message has no due time, or is not described. */
+  dueMsAt(offset: number): number {
+    const index = offset - this.offset;
+    return index < 0 || index >= this.count
+      ? 0
+      : this.#view.getFloat64(this.#start + OUTLINED_LENGTH * index + 12, true);
+  }
+
+  /** The first message that is not known to wait for a later time. */
+  firstDue(nowMs: number): { readonly offset: number; readonly dueMs: number } {
+    let { offset } = this;
+    while (this.dueMsAt(offset) > nowMs) {
+      offset++;
+    }
+    return { offset, dueMs: this.dueMsAt(offset) };
+  }
+
   add(rows: Uint8Array): void {
     if (this.#start + OUTLINED_LENGTH * this.count + rows.length > this.#buffer.length) {
       this.#resize(this.memoryLength + rows.length);

@@ -194,6 +194,11 @@ export class TopicReader {
     };
   }
 
+  /** The time at which a retained message was stored. It is an estimate if the message is damaged. */
+  timeMsAt(offset: number): number {
+    return this.#stretchAt(offset).timeMs;
+  }
+
   /** The age of the oldest message that the consumer has not done. */
   lagMsOf(consumer: Consumer, nowMs: number): number {
     const log = this.#log;

@@ -112,8 +112,8 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
 }
 
 function consumerRowOf(consumer: Consumer) {
-  const { name, owner, hasOtherUsers, offset } = consumer;
-  const common = { name, owner, hasOtherUsers, offset };
+  const { name, owner, hasOtherUsers, evicted, offset } = consumer;
+  const common = { name, owner, hasOtherUsers, evicted, offset };
   if (consumer.kind === 'single') {
     const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
     return { kind, ...common, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId };

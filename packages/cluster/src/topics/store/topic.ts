@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
 import type {
-  ConsumerInfo,
+  ConsumerPlace,
   InstanceOrigin,
   KnownStart,
   RetryPolicy,
@@ -30,6 +30,8 @@ interface ConsumerBase {
   owner: string;
   /** Whether a caller other than its owner has ever run it. */
   hasOtherUsers: boolean;
+  /** The latest instances that an operator has evicted. It is replaced, never changed. */
+  evicted: readonly number[];
   /** The next message that nobody has got. */
   offset: number;
 }
@@ -156,6 +158,16 @@ export function sharedConsumerOf(topic: Topic, name: string): SharedConsumer {
   return consumer.kind === 'shared' ? consumer : rejectKind(topic, consumer);
 }
 
+/** @throws Rejection FENCED. */
+export function refuseEvicted(topic: Topic, name: string, instance: number): void {
+  if (topic.consumers.get(name)?.evicted.includes(instance)) {
+    reject(
+      'FENCED',
+      `an operator has evicted this instance: topic=${topic.name} consumer=${name} instance=${instance}`,
+    );
+  }
+}
+
 export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
   const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
   const facts = `topic=${topic.name} consumer=${name}`;
@@ -215,7 +227,7 @@ export function topicInfo(topic: Topic): TopicInfo {
 }
 
 /** The lag in time needs a read from the disk, so it is left to `TopicReader`. */
-export function consumerInfo(topic: Topic, consumer: Consumer): Omit<ConsumerInfo, 'lagMs'> {
+export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerPlace {
   const { log } = topic;
   const { name, owner, kind } = consumer;
   const offset = neededOffsetOf(consumer);
@@ -227,6 +239,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): Omit<ConsumerInf
     offset,
     lagMessages: lagOf(topic, consumer),
     isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.workers.heldCount > 0,
+    instanceCount: kind === 'single' ? Number(consumer.sessionId !== null) : consumer.deliveries.workers.runningCount,
     hasLostMessages: consumer.offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),
     expiredCount: kind === 'single' ? 0 : consumer.deliveries.scalars.expiredCount,

@@ -79,6 +79,11 @@ export class Workers {
     return INSTANCE_LENGTH * instances.size + leasesLength;
   }
 
+  /** The instances that are connected, and want messages. */
+  get runningCount(): number {
+    return [...this.instances.values()].filter(({ sessionId, isStopping }) => sessionId !== null && !isStopping).length;
+  }
+
   /** @param idsOf the ids that a lease still holds. */
   stored(idsOf: (lease: Lease) => number[]) {
     const places = new Map(Array.from(this.open, (instance, at) => [instance, at]));

@@ -18,7 +18,7 @@ import type { Execution } from '../../machine/budgets.ts';
 import { type Usage, usageText } from '../../machine/shares.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { shownConsumers, shownTopics } from '../../topics/service/topic-usage.ts';
-import { consumerInfo } from '../../topics/store/topic.ts';
+import { timedInfoOf } from '../../topics/store/consumer-waits.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { Call, Requests } from './requests.ts';
 
@@ -35,6 +35,11 @@ export const SERVICE_METRICS = {
     'Messages that a named consumer has not done, for 100 consumers: those of each owner that are furthest behind.',
   ],
   consumer_lag_seconds: ['gauge', 'The age of the oldest of them.'],
+  consumer_overdue_seconds: ['gauge', 'For how long one of them has been due. Planned waits do not count.'],
+  consumer_retrying_messages: ['gauge', 'Those that wait for a retry.'],
+  consumer_delayed_messages: ['gauge', 'Those that wait for their time, as far as the workers have come.'],
+  consumer_done_messages: ['gauge', 'The messages of its topic, less its lag.'],
+  consumer_instances: ['gauge', 'Its workers that are connected, or 1 while a loop has the name of a single consumer.'],
   consumer_dead_letters: [
     'gauge',
     'Its dead letters that have not been sent back. Consumers with some are shown first.',
@@ -247,12 +252,17 @@ export class Observer {
     }
     const nowMs = this.#cluster.aeron.platform.clock.epochMs();
     for (const { topic, consumer } of shownConsumers(topics)) {
-      const { lagMessages, deadLetterCount } = consumerInfo(topic, consumer);
-      const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
+      const info = timedInfoOf(topics, topic, consumer, nowMs);
+      const { lagMessages, lagMs, deadLetterCount } = info;
       const labels = { topic: topic.name, consumer: consumer.name };
       yield [labelOf('consumer_lag_messages', labels), lagMessages];
       yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];
+      yield [labelOf('consumer_overdue_seconds', labels), 1e6 * info.overdueMs];
+      yield [labelOf('consumer_done_messages', labels), Math.max(0, topic.log.nextOffset - lagMessages)];
+      yield [labelOf('consumer_instances', labels), info.instanceCount];
       if (consumer.kind === 'shared') {
+        yield [labelOf('consumer_retrying_messages', labels), info.retryingCount];
+        yield [labelOf('consumer_delayed_messages', labels), info.delayedCount];
         yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
       }
       if (lagMessages > 0) {

@@ -58,6 +58,7 @@ const SHARED: Needs = {
   myEventShared: 'useMyEvents',
   theirEventShared: 'useTheirEvents',
 };
+const MANAGED: Needs = { myShared: 'manage', theirShared: 'manage', myEventShared: 'admin', theirEventShared: 'admin' };
 const ON_DEAD_LETTERS: Needs = {
   newOnMyDead: 'useMine',
   theirsOnMyDead: 'useTheirs',
@@ -93,6 +94,9 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.configure': { topic: 'manage', myDead: 'manage', theirDead: 'manage', events: 'nobody', myEventDead: 'admin' },
   'aeron.declare': { topic: 'manage', myDead: 'manage', theirDead: 'manage', events: 'nobody', myEventDead: 'admin' },
   'aeron.publish': { topic: 'publish', myDead: 'nobody', events: 'nobody', myEventDead: 'nobody' },
+  'aeron.inspect': MANAGED,
+  'aeron.retryNow': MANAGED,
+  'aeron.skip': MANAGED,
   'aeron.acquire': { ...SINGLE, ...ON_DEAD_LETTERS },
   'aeron.commit': SINGLE,
   'aeron.commitLate': SINGLE,
@@ -100,6 +104,7 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.take': SHARED,
   'aeron.finish': SHARED,
   'aeron.redeliver': SHARED,
+  'aeron.evict': MANAGED,
   'aeron.reset': { ...SINGLE, ...SHARED },
   'aeron.dropConsumer': { ...NEW, ...SINGLE },
   'aeron.delete': {

@@ -79,7 +79,7 @@ function publish({ topics }: ServiceState, count: number): void {
       deliveries.hold(row, lease);
       deliveries.workers.addLease(lease);
     }
-    const named = { owner: 'shop', hasOtherUsers: false, offset: 3 };
+    const named = { owner: 'shop', hasOtherUsers: false, evicted: [7], offset: 3 };
     topics.addConsumer(topic, {
       kind: 'shared',
       name: 'billing',
@@ -296,7 +296,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['b6216981488d9be2', 'b6216981488d9be2']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['a9676d57ec8096f7', 'a9676d57ec8096f7']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Answers `aeron.inspect`. Only the member that answers does this, so it may read its disk. See ADR 275. */
+import {
+  decodeRecord,
+  encode,
+  type Inspection,
+  type InstanceInfo,
+  MAX_INSPECTED_INSTANCES,
+  MAX_INSPECTED_MESSAGES,
+  type WaitingMessage,
+} from '@aeron/services/internal';
+import { IS_SENT_BACK } from '../store/deliveries.ts';
+import { BEHIND, DELAYED, DYING, ENDED, HELD, RETRY } from '../store/message-table.ts';
+import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
+import type { TopicReader } from '../store/topic-reader.ts';
+import type { Topics } from '../store/topics.ts';
+import { MAX_READ_LENGTH } from './read-messages.ts';
+import { homeOf, isStored } from './shared-work.ts';
+
+type Listed = Omit<WaitingMessage, 'timeMs' | 'key'>;
+
+const UNTRIED = { isSentBack: false, deliveryCount: 0, lastError: null, nextAttemptMs: null, instance: null };
+const STATES: Readonly<Record<number, WaitingMessage['state']>> = {
+  [DELAYED]: 'delayed',
+  [BEHIND]: 'behind',
+  [RETRY]: 'retry',
+  [HELD]: 'held',
+  [DYING]: 'dying',
+};
+
+export function inspectConsumer(
+  topics: Topics,
+  topic: Topic,
+  consumer: Consumer,
+  { nowMs, maxLength }: { readonly nowMs: number; readonly maxLength: number },
+): Inspection {
+  const listed = consumer.kind === 'single' ? nextOfSingle(topic, consumer) : oldestOfShared(consumer, nowMs);
+  const ofMessages = topics.readerOf(topic);
+  const ofLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
+  const described = listed
+    .slice(0, MAX_INSPECTED_MESSAGES)
+    .map((each) => ({ ...each, ...factsAt(each.isSentBack ? ofLetters : ofMessages, each.offset) }));
+  const messages = fitting(described, (3 * maxLength) / 4);
+  const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
+  const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
+  return {
+    instances: fitting(instances.slice(0, MAX_INSPECTED_INSTANCES), maxLength / 4),
+    messages: messages.sort((a, b) => Number(b.isSentBack) - Number(a.isSentBack) || a.offset - b.offset),
+  };
+}
+
+function instancesOf(consumer: Consumer): InstanceInfo[] {
+  if (consumer.kind === 'shared') {
+    const { instances } = consumer.deliveries.workers;
+    return Array.from(instances.values(), ({ id, host, pid, heldCount }) => ({ id, host, pid, heldCount }));
+  }
+  const { sessionId, origin, instance: id } = consumer;
+  return sessionId === null || origin === null ? [] : [{ id, host: origin.host, pid: origin.pid, heldCount: null }];
+}
+
+function nextOfSingle(topic: Topic, { offset: first, sessionId, instance }: SingleConsumer): Listed[] {
+  const next = sessionId === null ? { state: 'ready' as const } : { state: 'held' as const, instance };
+  return offsetsFrom(topic, first, topic.log.nextOffset).map((offset, index) => ({
+    ...UNTRIED,
+    offset,
+    ...(index === 0 ? next : { state: 'behind' }),
+  }));
+}
+
+/** The long line of one key, or many delayed messages, must not hide what the other keys wait for. */
+function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
+  const { dead, deadOffset, outline } = consumer;
+  const { table } = consumer.deliveries;
+  const { state } = table.columns;
+  const [firsts, others]: [number[], number[]] = [[], []];
+  for (let row = 0; row < table.end && firsts.length < MAX_INSPECTED_MESSAGES; row++) {
+    const rows = state[row] === BEHIND || state[row] === DELAYED ? others : firsts;
+    if (state[row] !== ENDED && rows.length < MAX_INSPECTED_MESSAGES) {
+      rows.push(row);
+    }
+  }
+  const unseen = (isSentBack: boolean, first: number, end: number): Listed[] =>
+    offsetsFrom(homeOf(consumer, { isSentBack }), first, end).map((offset) => {
+      const dueMs = isSentBack ? 0 : outline.dueMsAt(offset);
+      const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
+      return { ...UNTRIED, isSentBack, offset, ...wait };
+    });
+  return [
+    ...[...firsts, ...others].map((row) => listedOf(consumer, row, nowMs)),
+    ...unseen(true, deadOffset, dead.sentBackOffset),
+    ...unseen(false, consumer.offset, dead.root.log.nextOffset),
+  ];
+}
+
+function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): Listed {
+  const { id, offset, state, mark, flags, deliveryCount } = deliveries.table.columns;
+  const isWaiting = deliveries.table.queueOf(row) !== undefined && mark[row] > nowMs;
+  const isLost = deliveries.reasonOf(row) === 'lost';
+  return {
+    offset: offset[row],
+    isSentBack: (flags[row] & IS_SENT_BACK) !== 0,
+    state: STATES[state[row]] ?? (isWaiting ? 'retry' : 'ready'),
+    deliveryCount: deliveryCount[row],
+    lastError:
+      deliveries.dying.get(id[row])?.error ?? deliveries.errorOf(row) ?? (isLost ? 'its worker was lost' : null),
+    nextAttemptMs: isWaiting ? mark[row] : null,
+    instance: state[row] === HELD ? (deliveries.workers.leases.get(mark[row])?.instance.id ?? null) : null,
+  };
+}
+
+function offsetsFrom({ log }: Topic, first: number, end: number): number[] {
+  const offsets: number[] = [];
+  let offset = log.skipLost(Math.max(first, log.firstOffset));
+  for (; offset < end && offsets.length < MAX_INSPECTED_MESSAGES; offset = log.skipLost(offset + 1)) {
+    offsets.push(offset);
+  }
+  return offsets;
+}
+
+function factsAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'timeMs' | 'key'> {
+  const mayRead = isStored(reader.topic, offset) && reader.readLength <= MAX_READ_LENGTH;
+  const batch = mayRead ? reader.batchAt(offset) : undefined;
+  return { timeMs: batch?.timeMs ?? null, key: (batch && decodeRecord(batch.recordAt(offset), 0).key) ?? null };
+}
+
+/** The first rows that fit, but at least one. */
+function fitting<Row>(rows: readonly Row[], length: number): Row[] {
+  let room = length;
+  return rows.filter((row, index) => {
+    room -= encode(row).length;
+    return index === 0 || room >= 0;
+  });
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands by which an operator gets a stuck consumer going. None needs disk space. See ADR 275. */
+import type { CallInput } from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { IS_SENT_BACK } from '../store/deliveries.ts';
+import { DELAYED, ENDED, NONE } from '../store/message-table.ts';
+import { consumerOf, type SharedConsumer, sharedConsumerOf } from '../store/topic.ts';
+import type { CommandCall, CommandHandlers } from './command-handler.ts';
+import { CONSUMER_COMMANDS } from './consumer-commands.ts';
+import { SharedWork } from './shared-work.ts';
+
+/** The waits that one entry ends, the work of each, and the rows that a unit of work looks at. */
+const MAX_RETRY_COUNT = 10_000;
+const RETRY_WORK = 16;
+const ROWS_PER_WORK = 4;
+/** An evicted instance learns of it with its next call, so only the latest are remembered. */
+const MAX_EVICTED_COUNT = 16;
+
+type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;
+type Named = CallInput<'aeron.skip'>;
+
+export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'evict'}`> = {
+  'aeron.retryNow'(call, { offset, fromId, ...named }) {
+    const { topics, moment } = call;
+    const consumer = sharedConsumerOf(topics.get(named.topic), named.consumer);
+    const { deliveries } = consumer;
+    const one = offset === null ? NONE : rowOf(call, consumer, { ...named, offset });
+    if (offset !== null && (one === NONE || deliveries.table.queueOf(one) === undefined)) {
+      refuse('this message waits neither for a retry nor for its time', { ...named, offset });
+    }
+    return () => {
+      const rows = offset === null ? retriesFrom(call, consumer, fromId, moment.nowMs) : [one];
+      const nextId = rows.length === MAX_RETRY_COUNT ? deliveries.table.columns.id[rows.at(-1) ?? 0] + 1 : null;
+      for (const row of rows) {
+        deliveries.hasten(row, moment.nowMs);
+      }
+      call.state.work.total += RETRY_WORK * rows.length;
+      topics.dueWork.add(consumer);
+      return { count: rows.length, nextId };
+    };
+  },
+
+  'aeron.skip'(call, input) {
+    const { topics, moment } = call;
+    const { offset, isSentBack } = input;
+    const topic = topics.get(input.topic);
+    const consumer = consumerOf(topic, input.consumer);
+    const isNext = !isSentBack && offset === topic.log.skipLost(consumer.offset) && offset < topic.log.nextOffset;
+    const row = consumer.kind === 'single' || isNext ? NONE : rowOf(call, consumer, input);
+    const isFirst = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isNext(row);
+    if (!isNext && !isFirst) {
+      refuse('this message is done, or it waits for an earlier one, which must be skipped first', input);
+    }
+    if (consumer.kind === 'single') {
+      const reset = CONSUMER_COMMANDS['aeron.reset'](
+        { ...call, requireRoom: () => undefined },
+        { ...input, from: { offset: offset + 1 } },
+      );
+      return () => void reset();
+    }
+    return () => {
+      if (isNext) {
+        consumer.offset = offset + 1;
+      } else {
+        consumer.deliveries.skip(row, moment.nowMs);
+      }
+      new SharedWork(call, consumer).onMove();
+    };
+  },
+
+  'aeron.evict'(call, { topic: topicName, consumer: name, instance: id }) {
+    const { topics, moment } = call;
+    const topic = topics.get(topicName);
+    const consumer = consumerOf(topic, name);
+    const isKnown =
+      consumer.kind === 'single'
+        ? consumer.sessionId !== null && consumer.instance === id
+        : consumer.deliveries.workers.instances.has(id);
+    if (!isKnown) {
+      reject('INVALID_INPUT', `the consumer has no such instance: topic=${topicName} consumer=${name} instance=${id}`);
+    }
+    return () => {
+      consumer.evicted = [...consumer.evicted, id].slice(-MAX_EVICTED_COUNT);
+      if (consumer.kind === 'single') {
+        consumer.sessionId = null;
+        consumer.epoch = topics.nextToken(moment.nowMs);
+        topics.changed.add(topic);
+      } else {
+        new SharedWork(call, consumer).evictWorkers((instance) => instance.id === id);
+      }
+    };
+  },
+};
+
+function rowOf({ state: { work } }: Call, { deliveries: { table } }: SharedConsumer, wanted: Named): number {
+  const { state, flags, offset } = table.columns;
+  const flag = wanted.isSentBack ? IS_SENT_BACK : 0;
+  work.total += Math.ceil(table.count / ROWS_PER_WORK);
+  for (let row = 0; row < table.end; row++) {
+    if (offset[row] === wanted.offset && state[row] !== ENDED && (flags[row] & IS_SENT_BACK) === flag) {
+      return row;
+    }
+  }
+  return NONE;
+}
+
+function retriesFrom({ state: { work } }: Call, consumer: SharedConsumer, id: number, nowMs: number): number[] {
+  const { table } = consumer.deliveries;
+  const { state, mark } = table.columns;
+  const rows: number[] = [];
+  work.total += Math.ceil(table.count / ROWS_PER_WORK);
+  for (let row = table.from(id); row < table.end && rows.length < MAX_RETRY_COUNT; row++) {
+    if (state[row] !== DELAYED && table.queueOf(row) !== undefined && mark[row] > nowMs) {
+      rows.push(row);
+    }
+  }
+  return rows;
+}
+
+function refuse(problem: string, { topic, consumer, offset }: Named): never {
+  return reject('INVALID_INPUT', `${problem}: topic=${topic} consumer=${consumer} offset=${offset}`);
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells the planned waits of a consumer from the others. It changes no state. See ADR 275. */
+import type { ConsumerInfo } from '@aeron/services/internal';
+import { IS_SENT_BACK, WAS_DELAYED } from './deliveries.ts';
+import { DELAYED, HELD, NONE, READY, RETRY, SUSPECT } from './message-table.ts';
+import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
+import type { Topics } from './topics.ts';
+
+/** A stuck consumer asks for the same times again and again, and each may cost a read from the disk. */
+const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
+
+/** All that a `ConsumerInfo` has, with the parts that need a clock and the files. */
+export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
+  const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
+  const info = { ...consumerInfo(topic, consumer), lagMs };
+  if (consumer.kind === 'single') {
+    return { ...info, overdueMs: lagMs, retryingCount: 0, delayedCount: 0 };
+  }
+  const { dueMs, ...counts } = waitsOf(topics, consumer, nowMs);
+  return {
+    ...info,
+    ...counts,
+    overdueMs: Math.max(0, nowMs - Math.min(dueMs, unseenDueMsOf(topics, consumer, nowMs))),
+  };
+}
+
+function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer, nowMs: number) {
+  const { state, mark, flags, next, offset, failureCount } = table.columns;
+  let dueMs = Number.POSITIVE_INFINITY;
+  let oldest = NONE;
+  let retryingCount = 0;
+  let delayedCount = 0;
+  for (let row = 0; row < table.end; row++) {
+    const isQueued = state[row] === READY || state[row] === RETRY || state[row] === SUSPECT;
+    if (state[row] === DELAYED) {
+      delayedCount += mark[row] > nowMs ? 1 : 0;
+    } else if (state[row] === RETRY || (isQueued && mark[row] > nowMs)) {
+      retryingCount++;
+    }
+    if ((isQueued || state[row] === DELAYED) && mark[row] > 0) {
+      dueMs = Math.min(dueMs, mark[row]);
+    }
+    if (oldest === NONE && failureCount[row] === 0) {
+      // A key that is slower than its publisher has fresh marks, so the age of its next message counts too.
+      const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
+      oldest = waiting !== NONE && (flags[waiting] & (IS_SENT_BACK | WAS_DELAYED)) === 0 ? waiting : NONE;
+    }
+  }
+  const oldestMs = oldest === NONE ? dueMs : storedMsOf(topics, dead.root, offset[oldest], table);
+  return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
+}
+
+/** Of the messages that the consumer has not looked at, because no worker has room. */
+function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
+  const { dead, deadOffset, outline, deadOutline } = consumer;
+  const { offset, dueMs } = outline.firstDue(nowMs);
+  const letterMs =
+    deadOffset < dead.sentBackOffset ? storedMsOf(topics, dead, deadOffset, deadOutline) : Number.POSITIVE_INFINITY;
+  return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, outline)));
+}
+
+/** @returns Infinity if there is no message from that offset on. */
+function storedMsOf(topics: Topics, topic: Topic, wanted: number, asker: object): number {
+  const { log } = topic;
+  const offset = log.skipLost(Math.max(wanted, log.firstOffset));
+  if (offset >= log.nextOffset) {
+    return Number.POSITIVE_INFINITY;
+  }
+  const known = knownTimes.get(asker);
+  const timeMs = known?.offset === offset ? known.timeMs : topics.readerOf(topic).timeMsAt(offset);
+  knownTimes.set(asker, { offset, timeMs });
+  return timeMs;
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { removeAddresses } from './remove-addresses.ts';
+import type { Snapshot } from './snapshot.ts';
+
+it('replaces the names of topics and consumers, and keeps their plots', () => {
+  const topic = 'acme/billing/dead';
+  const member = { sessions: [], topics: [{ name: topic }], consumers: [{ topic, name: 'audit' }] };
+  const empty = { machine: '', directory: '', publications: [], images: [], errors: [], archives: [] };
+  const series = [`topic 0-a/${topic} rate`, `consumer 0-a/${topic}/audit lag`, 'all - rate'].map((name) => ({ name }));
+  const snapshot = { drivers: [{ ...empty, members: [member] }], unreachable: [], plots: { series } };
+  const { drivers, plots } = removeAddresses(snapshot as unknown as Snapshot);
+  expect(drivers[0]?.members).toMatchObject([
+    { topics: [{ name: 'name-2' }], consumers: [{ topic: 'name-2', name: 'name-3' }] },
+  ]);
+  expect(plots.series.map(({ name }) => name)).toEqual([
+    'topic 0-a/name-2 rate',
+    'consumer 0-a/name-2/name-3 lag',
+    'all - rate',
+  ]);
+});

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What an operator sees of a consumer that is stuck, and what gets it going. See ADR 275. */
+import { follow, run } from './stage.ts';
+
+const HOUR_MS = 3_600_000;
+const NEVER = new Promise<never>(() => undefined);
+const QUIET = { backoff: '1h', onError: () => undefined };
+
+it('shows a waiting retry with its key, attempt, error and time, and as no overdue message', () =>
+  run(async ({ client, cluster }) => {
+    const topic = await client.topic('hooks');
+    const stop = new AbortController();
+    const gone = topic.work('gone', { signal: stop.signal }, () => undefined);
+    void topic.work('sender', QUIET, () => Promise.reject(new Error('503'))).catch(() => undefined);
+    await cluster.advance(500);
+    stop.abort();
+    await gone;
+    await topic.publish('later', { key: 'b', delay: '2h' });
+    await cluster.advance(3000);
+    expect(await topic.consumers()).toMatchObject([{ overdueMs: 0 }, { overdueMs: 0, delayedCount: 1 }]);
+    await topic.publish('secret', { key: 'a' });
+    await topic.publish('secret', { key: 'a' });
+    await cluster.advance(5000);
+
+    const [abandoned, sender] = await topic.consumers();
+    expect(abandoned).toMatchObject({ instanceCount: 0, lagMessages: 3 });
+    expect(Math.floor((abandoned?.overdueMs ?? 0) / 1000)).toBe(5);
+    expect(sender).toMatchObject({ instanceCount: 1, lagMessages: 3, retryingCount: 1, delayedCount: 1, overdueMs: 0 });
+    const found = await client.admin.inspect('hooks', 'sender');
+    expect(found).toMatchObject({
+      instances: [{ host: expect.stringMatching(/./), pid: expect.any(Number), heldCount: 0 }],
+      messages: [
+        { offset: 0, key: 'b', state: 'delayed', deliveryCount: 0 },
+        { offset: 1, key: 'a', state: 'retry', deliveryCount: 1, lastError: expect.stringContaining('503') },
+        { offset: 2, key: 'a', state: 'behind', deliveryCount: 0, nextAttemptMs: null },
+      ],
+    });
+    const waits = found.messages.slice(0, 2).map((each) => ((each.nextAttemptMs ?? 0) - (each.timeMs ?? 0)) / HOUR_MS);
+    expect(waits.map(Math.floor)).toEqual([2, 1]);
+    expect(JSON.stringify(found)).not.toContain('secret');
+    expect((await client.admin.inspect('hooks', 'gone')).messages).toMatchObject([
+      { state: 'delayed' },
+      { state: 'ready' },
+      { state: 'ready' },
+    ]);
+  }));
+
+it('counts the backlog of one slow key as overdue', () =>
+  run(async ({ client, cluster }) => {
+    const topic = await client.topic('hooks');
+    await Promise.all(Array.from({ length: 20 }, () => topic.publish('x', { key: 'a' })));
+    void topic.work('sender', () => cluster.advance(1000)).catch(() => undefined);
+    await cluster.advance(5000);
+    expect((await topic.consumers())[0]?.overdueMs).toBeGreaterThanOrEqual(5000);
+  }));
+
+it('retries now and skips, without a dead letter', () =>
+  run(async ({ client, cluster }) => {
+    const { admin } = client;
+    const topic = await client.topic('hooks');
+    const seen: number[] = [];
+    const after = async (action: Promise<unknown>) => [
+      await action,
+      await cluster.advance(500).then(() => seen.splice(0).sort()),
+    ];
+    const handle = ({ offset }: { offset: number }) =>
+      seen.push(offset) && offset < 2 && Promise.reject(new Error('503'));
+    void topic.work('sender', QUIET, handle).catch(() => undefined);
+    for (const options of [{ key: 'a' }, { key: 'b' }, { key: 'a' }, { delay: '1h' }, { delay: '1h' }]) {
+      await topic.publish('x', options);
+    }
+    expect(await after(cluster.advance(0))).toEqual([undefined, [0, 1]]);
+    expect(await after(admin.retryNow('hooks', 'sender', { offset: 1 }))).toEqual([1, [1]]);
+    expect(await after(admin.retryNow('hooks', 'sender'))).toEqual([2, [0, 1]]);
+    expect(await after(admin.retryNow('hooks', 'sender', { offset: 3 }))).toEqual([1, [3]]);
+    for (const offset of [2, 3, 5]) {
+      await expect(admin.retryNow('hooks', 'sender', { offset })).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+      await expect(admin.skip('hooks', 'sender', offset)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    }
+    expect(await after(admin.skip('hooks', 'sender', 0))).toEqual([undefined, [2]]);
+    await admin.skip('hooks', 'sender', 1);
+    expect(await after(admin.skip('hooks', 'sender', 4))).toEqual([undefined, []]);
+    expect(await topic.consumers()).toMatchObject([{ lagMessages: 0, deadLetterCount: 0 }]);
+  }));
+
+it('evicts a worker that hangs, whose message goes to another at once', () =>
+  run(async ({ client, connect, cluster }) => {
+    const topic = await client.topic('hooks');
+    await topic.publish('x', { key: 'a' });
+    let release = (): void => undefined;
+    const hanging = topic
+      .work('sender', { deadline: '1h', ...QUIET }, () => new Promise<void>((resolve) => (release = resolve)))
+      .catch((error) => error);
+    await cluster.advance(500);
+    const seen: number[] = [];
+    const other = await (await connect()).topic('hooks');
+    void other.work('sender', ({ offset }) => void seen.push(offset)).catch(() => undefined);
+    await cluster.advance(500);
+    const { instances, messages } = await client.admin.inspect('hooks', 'sender');
+    const id = instances[0]?.id ?? 0;
+    expect([instances, messages]).toMatchObject([
+      [{ heldCount: 1 }, { heldCount: 0 }],
+      [{ state: 'held', instance: id }],
+    ]);
+    await client.admin.evict('hooks', 'sender', id);
+    await cluster.advance(1000);
+    expect(seen).toEqual([0]);
+    release();
+    expect(await hanging).toMatchObject({ code: 'FENCED', message: expect.stringContaining('evicted') });
+    expect(await topic.consumers()).toMatchObject([{ instanceCount: 1, lagMessages: 0 }]);
+    await expect(client.admin.evict('hooks', 'sender', id)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+  }));
+
+it('a message that is skipped while it hangs does not come again', () =>
+  run(async ({ client, cluster }) => {
+    const topic = await client.topic('hooks');
+    const seen: number[] = [];
+    await topic.publish('x', { key: 'a' });
+    await topic.publish('y', { key: 'a' });
+    const options = { ...QUIET, deadline: '2s', backoff: 0 };
+    void topic
+      .work('sender', options, ({ offset }) => seen.push(offset) && offset === 0 && NEVER)
+      .catch(() => undefined);
+    await cluster.advance(500);
+    await client.admin.skip('hooks', 'sender', 0);
+    await cluster.advance(8000);
+    expect(seen).toEqual([0, 1]);
+  }));
+
+it('evicts the instance of a single consumer, and skips its next message', () =>
+  run(async ({ client, cluster }) => {
+    const topic = await client.topic('hooks');
+    const first = follow((signal) => topic.consume('journal', { signal }));
+    await cluster.advance(500);
+    const { instances } = await client.admin.inspect('hooks', 'journal');
+    await client.admin.evict('hooks', 'journal', instances[0]?.id ?? 0);
+    expect(await first.ended).toMatchObject({ code: 'FENCED', message: expect.stringContaining('evicted') });
+    await topic.publish('x', { key: 'a' });
+    await topic.publish('y');
+    expect(await client.admin.inspect('hooks', 'journal')).toMatchObject({
+      instances: [],
+      messages: [{ key: 'a', state: 'ready' }, { state: 'behind' }],
+    });
+    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    await client.admin.skip('hooks', 'journal', 0);
+    const second = follow((signal) => topic.consume('journal', { signal }));
+    await cluster.advance(500);
+    expect(second.items).toMatchObject([{ offset: 1 }]);
+    await second.stop();
+  }));
