@@ -12,7 +12,7 @@ import {
   recordEndOf,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import { requireRoom as requireAnyRoom } from '../../machine/shares.ts';
+import type { Usage } from '../../machine/shares.ts';
 import { Deliveries, wellFormed } from '../store/deliveries.ts';
 import { Outline } from '../store/outline.ts';
 import {
@@ -160,8 +160,9 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const consumer = sharedConsumerOf(topics.get(topic), name);
     const publishes = outputs.map((output) => {
       guard.requireRight('aeron.publish', output);
-      // The row of a publish also names the pool of ids, which outputs do not have.
-      const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom: requireAnyRoom }, output);
+      // Without ids, it needs no room for keys.
+      const requireRoom = call.requireRoom as (pool: string, usage: Usage) => void;
+      const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom }, output);
       requireNoIds(output.records);
       return publish;
     });
