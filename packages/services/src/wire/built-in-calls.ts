@@ -315,7 +315,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.finish': {
     kind: 'command',
-    doc: 'Ends one message of a worker, and appends what its handler has published, unless the message is done already. Each output also needs the right `publish`. Its records have no ids.',
+    doc: 'Ends one message of a worker, and appends what its handler has published, unless the message is done already. Each output has a topic of its own, and also needs the right `publish`. Its records have no ids.',
     fields: {
       ...OF_CONSUMER,
       ...LEASED,

@@ -158,6 +158,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
     const { topics, guard, moment } = call;
     const consumer = sharedConsumerOf(topics.get(topic), name);
+    // Each output is checked against its topic as that is before all of them.
+    if (new Set(outputs.map((output) => output.topic)).size < outputs.length) {
+      reject('INVALID_INPUT', `two outputs name the same topic: topic=${topic} consumer=${name} id=${id}`);
+    }
     const publishes = outputs.map((output) => {
       guard.requireRight('aeron.publish', output);
       // Without ids, it needs no room for keys.

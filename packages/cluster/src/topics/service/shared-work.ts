@@ -156,7 +156,8 @@ export class SharedWork implements Supply {
     if (instance !== undefined) {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
-        deliveries.giveBack(instance.unreceived.number, instance.unreceived.ids, this.nowMs);
+        // The lease may also list ids that it has lost, but not after a snapshot.
+        deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
       workers.review(instance);
     }

@@ -116,7 +116,9 @@ function withRecords(
   let room = answerLengthOf(session);
   let batch: Batch | undefined;
   let reader = ofMessages;
-  for (let index = 0; index < ids.length; index++) {
+  // A reset forgets which message follows which, so the worker gets them all as unread, and gives them back.
+  const count = deliveries.scalars.isReset ? 0 : ids.length;
+  for (let index = 0; index < count; index++) {
     const row = table.find(ids[index] as number);
     const offset = storedOffset[row];
     const isSentBack = (flags[row] & IS_SENT_BACK) !== 0;
