@@ -244,6 +244,31 @@ describe('a bad message harms only its key', () => {
       expect(reports).toEqual([expect.stringMatching(/deleted messages while they waited.* count=2 offset=0/)]);
     }, ONE));
 
+  it.each([
+    ['waits for a retry', true],
+    ['waits for a worker', false],
+  ])('if it was sent back, and its dead letter is deleted while it %s', (_, isTried) =>
+    run(async (stage) => {
+      const { client, cluster, reports } = stage;
+      const topic = await client.topic('t', { maxAge: '2s' });
+      const stop = new AbortController();
+      const handle = ({ repeatReason, fail, retry }: WorkMessage<Buffer>) => (repeatReason ? retry('3s') : fail(1));
+      const working = topic.work('w', { ...QUIET, signal: stop.signal }, handle);
+      await topic.publish('bad');
+      await cluster.poll(async () => (await infoOf(topic))?.deadLetterCount === 1);
+      if (!isTried) {
+        stop.abort();
+        await working;
+      }
+      await topic.redeliver('w');
+      await cluster.advance(3000);
+      void topic.work('w', QUIET, handle);
+      await cluster.advance(500);
+      expect(await infoOf(topic)).toMatchObject({ lagMessages: 0, deadLetterCount: 0, expiredCount: 1 });
+      expect(reports).toEqual([expect.stringMatching(/deleted messages while they waited.* count=1/)]);
+    }, ONE),
+  );
+
   it('if 12,000 wait for their retries, and the limit says when it is reached', () =>
     run(
       async ({ client, cluster, reports }) => {

@@ -16,7 +16,7 @@ import type { NoteSubject } from '../store/note-queue.ts';
 import { OUTLINED_LENGTH, type Outline } from '../store/outline.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { BLOCK_LENGTH } from '../store/segment-format.ts';
-import type { DeadLetters, RootTopic, SharedConsumer, Topic } from '../store/topic.ts';
+import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
@@ -284,8 +284,8 @@ export class SharedWork implements Supply {
     if (isStored(home, offset[row])) {
       return true;
     }
-    // Otherwise it is a dead letter that was deleted, or an operator has given it up.
-    if (home === this.#topic && offset[row] < home.log.firstOffset) {
+    // Otherwise somebody has deleted the dead letters, or an operator has given it up.
+    if ((home === this.#topic || inheritedAgeOf(home) !== null) && offset[row] < home.log.firstOffset) {
       deliveries.drop(row, this.nowMs);
     } else {
       deliveries.end(row, this.nowMs);
@@ -327,6 +327,10 @@ export class SharedWork implements Supply {
   #skipMissing(): void {
     const consumer = this.#consumer;
     const { log, sentBackOffset } = this.#dead;
+    const deletedCount = Math.min(log.firstOffset, sentBackOffset) - consumer.deadOffset;
+    if (deletedCount > 0 && inheritedAgeOf(this.#dead) !== null) {
+      consumer.deliveries.countExpired(consumer.deadOffset, deletedCount);
+    }
     consumer.offset = this.#topic.log.skipLost(consumer.offset);
     consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), sentBackOffset);
     consumer.outline.moveTo(consumer.offset);

@@ -444,11 +444,15 @@ export class Deliveries {
 
   /** Forgets a waiting message that retention has deleted. A worker will be told. */
   drop(row: number, nowMs: number): void {
-    const { scalars } = this;
-    const { count = 0, firstOffset = this.table.columns.offset[row] } = scalars.untold ?? {};
-    scalars.expiredCount++;
-    scalars.untold = { count: count + 1, firstOffset };
+    this.countExpired(this.table.columns.offset[row], 1);
     this.end(row, nowMs);
+  }
+
+  countExpired(offset: number, addedCount: number): void {
+    const { scalars } = this;
+    const { count = 0, firstOffset = offset } = scalars.untold ?? {};
+    scalars.expiredCount += addedCount;
+    scalars.untold = { count: count + addedCount, firstOffset };
   }
 
   /**
