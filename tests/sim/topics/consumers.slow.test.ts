@@ -140,7 +140,7 @@ describe('shared work', () => {
         seen.push(`${value}@${offset}#${deliveryCount}`);
         if (`${value}` === 'poison' && !isRepaired) {
           times.push(cluster.nowMs);
-          throw new Error('no such account');
+          throw new Error('no such\naccount');
         }
       });
       await cluster.until(() => seen.length === 6);
@@ -149,8 +149,9 @@ describe('shared work', () => {
         1, 2,
       ]);
       expect(reports.map((text) => /it will come again|it becomes a dead letter/.exec(text)?.[0])).toHaveLength(3);
+      expect(reports[0]).toContain('reason=failed: no such account');
       const letter = await topic.deadLetters('billing').last();
-      const headers = { source: 'x', 'aeron-offset': '0', 'aeron-deliveries': '3', 'aeron-error': 'no such account' };
+      const headers = { source: 'x', 'aeron-offset': '0', 'aeron-deliveries': '3', 'aeron-error': 'no such\naccount' };
       expect(letter).toMatchObject({ key: 'a', id: 'p', value: Buffer.from('poison'), headers });
       await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
       expect(await topic.consumers()).toMatchObject([{ kind: 'shared', deadLetterCount: 1 }]);

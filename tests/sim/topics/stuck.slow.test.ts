@@ -141,8 +141,10 @@ it('evicts the instance of a single consumer, and skips its next message', () =>
       instances: [],
       messages: [{ key: 'a', state: 'ready' }, { state: 'behind' }],
     });
-    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toMatchObject({ code: 'INVALID_INPUT' });
+    await expect(client.admin.skip('hooks', 'journal', 1)).rejects.toThrow('waits for an earlier one');
+    await expect(client.admin.skip('hooks', 'journal', 9999)).rejects.toThrow('no such message yet');
     await client.admin.skip('hooks', 'journal', 0);
+    await expect(client.admin.skip('hooks', 'journal', 0)).rejects.toThrow('this message is done');
     const second = follow((signal) => topic.consume('journal', { signal }));
     await cluster.advance(500);
     expect(second.items).toMatchObject([{ offset: 1 }]);

@@ -49,7 +49,10 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
     const row = consumer.kind === 'single' || isNext ? NONE : rowOf(call, consumer, input);
     const isFirst = consumer.kind === 'shared' && row !== NONE && consumer.deliveries.isNext(row);
     if (!isNext && !isFirst) {
-      refuse('this message is done, or it waits for an earlier one, which must be skipped first', input);
+      const isAhead = !isSentBack && offset >= topic.log.nextOffset;
+      const isWaiting = row !== NONE || (!isSentBack && offset > consumer.offset);
+      const waiting = isWaiting ? 'waits for an earlier one, which must be skipped first' : 'is done';
+      refuse(isAhead ? 'the topic has no such message yet' : `this message ${waiting}`, input);
     }
     if (consumer.kind === 'single') {
       const reset = CONSUMER_COMMANDS['aeron.reset'](
