@@ -34,8 +34,6 @@ export interface MessageFacts {
   readonly timeMs: number;
   readonly key: string | undefined;
   readonly headers: MessageHeaders;
-  /** If it was published with `delay` or `at`: when workers get it, in ms since 1970. */
-  readonly dueMs?: number | undefined;
 }
 
 /** The contents of a message of a topic. */
@@ -43,6 +41,8 @@ export interface Contents<Value> {
   readonly value: Value;
   /** The id that its producer has given it. */
   readonly id: string | undefined;
+  /** If it was published with `delay` or `at`: when workers get it, in ms since 1970. */
+  readonly dueMs: number | undefined;
 }
 
 /** A message as a loop gets it. */
