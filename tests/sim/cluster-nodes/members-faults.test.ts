@@ -105,6 +105,10 @@ it.each([
     await addVoter(cluster, client);
     await addVoter(cluster, client);
     await founder.stop();
+    // The founder will commit new terms alone. It keeps its log until the log of the others is at least as long.
+    for (let i = 0; i < 10; i++) {
+      await count(client);
+    }
     const answered = await count(client);
 
     founder.disk.restore(older);
