@@ -404,7 +404,7 @@ export class Recorder implements Agent {
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // A recording that begins a segment is no longer short of the next one, although nothing was deleted.
+      // `isShort` ends whenever a recording begins a segment. So the disk stays low until its free space has grown.
       const shortBytes = Math.max(this.#shortUsableBytes, isShort ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, shortBytes);
       this.#shortUsableBytes = isLow ? shortBytes : 0;

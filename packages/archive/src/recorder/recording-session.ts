@@ -211,7 +211,7 @@ function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): 
     if ((view.getUint8(at + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       return true;
     }
-    // The publisher could have changed the length since the scan.
+    // The length lies in shared memory, where a publisher can change it. The minimum step makes this loop end.
     at += Math.max((view.getInt32(at, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT, FRAME_ALIGNMENT);
   }
   return false;

@@ -89,7 +89,7 @@ export class BufferBuilder {
   }
 
   /**
-   * Appends the first `length` bytes of payloads that have a frame header between each two.
+   * Appends `length` bytes from the payloads of adjacent fragments, and skips the frame headers between them.
    *
    * @param fragmentLength of each payload; 0 for a single one.
    * @internal

@@ -11,7 +11,7 @@ const CHECK_INTERVAL_MS = 1000;
 /**
  * The options that make V8 optimise a function after some hundred calls, and not after many thousand. With less
  * inlining, each compilation is short. They are listed by the major version of Node, because V8 renames them.
- * Later versions have a quick compiler of their own.
+ * Node 24 and later need no options, because their V8 has a further compiler that optimises early.
  */
 const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size=30'],

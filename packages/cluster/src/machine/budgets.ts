@@ -44,7 +44,7 @@ export interface Execution extends StoredOutcome {
   readonly hasRun?: boolean;
   /** No handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
-  /** The handler has published to a topic that has no room for now. */
+  /** The handler has published to a topic that is full. A later attempt can find room. */
   readonly waitsForRoom?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
   packed?: PackedOutcome;

@@ -139,7 +139,7 @@ export class TopicLink {
   /** The workers of a client share a process. So they try their suspects one at a time. See ADR 269. */
   inTrialTurn(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastTrial.then(run);
-    this.#lastTrial = ended.catch(() => undefined);
+    this.#lastTrial = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs
     return ended;
   }
 

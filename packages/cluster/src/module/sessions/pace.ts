@@ -22,7 +22,7 @@ export class Pace {
   #hasGivenUp = false;
 
   /**
-   * Whether the leader leaves the messages of clients unread for now.
+   * Whether the leader leaves the messages of clients unread in this duty cycle.
    *
    * @param slowestPosition what the slowest voter on the live log has recorded.
    * @param termLength of the log. A follower can lag by about one and a half of that.
