@@ -118,6 +118,18 @@ export {
 export { fieldProblemOf, isName } from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
+  ANSWER_FRAME,
+  type ControlFrame,
+  decodeControlFrame,
+  encodeControlFrame,
+  frameOf,
+  GATEWAY_PROTOCOL,
+  MAX_FRAME_LENGTH,
+  MAX_TOKEN_LENGTH,
+  MESSAGE_FRAME,
+  QUERY_FRAME,
+} from './wire/gateway-frames.ts';
+export {
   type Inspection,
   type InstanceInfo,
   MAX_INSPECTED_INSTANCES,

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The frames between a thin client and a gateway. Each is one binary WebSocket message: a byte for its kind, and then
+ * either a message of the envelope or a MessagePack map. See ADR 280.
+ *
+ *     client ── OPEN ──▶ ◀── READY ── BEGIN ──▶ MESSAGE, QUERY ──▶ ◀── ANSWER … ◀── AWAY … ◀── READY ── BEGIN ──▶ …
+ *
+ * A round is the time in which one session reaches one leader. Requests of an earlier round may be lost. So the
+ * gateway drops requests from the end of a round until the client has begun the next one. Otherwise a late request
+ * could pass a lost one.
+ */
+
+import { decode, encode } from './encoding.ts';
+import { MAX_MESSAGE_LENGTH } from './envelope.ts';
+import { COUNT, type Fields, FLAG, orNull, textUpTo, type ValuesOf } from './fields.ts';
+
+/** The WebSocket subprotocol. Its number changes only if an older peer could not ignore the change. */
+export const GATEWAY_PROTOCOL = 'aeron.v1';
+export const MAX_FRAME_LENGTH = 1 + MAX_MESSAGE_LENGTH;
+export const MAX_TOKEN_LENGTH = 8192;
+
+/** The first byte of a frame that carries a message of the envelope. */
+export const MESSAGE_FRAME = 1;
+export const QUERY_FRAME = 2;
+export const ANSWER_FRAME = 3;
+
+const TEXT = textUpTo(4096);
+
+/** The other frames. A receiver ignores the kinds and the fields that it does not know. */
+const CONTROL_FRAMES = {
+  /** The client's first frame. A later one renews the token, which must name the same caller. */
+  open: { kind: 16, fields: { token: orNull(textUpTo(MAX_TOKEN_LENGTH)) } },
+  /** The gateway has accepted a token, which lasts this long. Null if the gateway needs none. */
+  accepted: { kind: 17, fields: { caller: TEXT, expiresInMs: orNull(COUNT) } },
+  /** A round has begun. The client answers with `begin`, and then sends again all that has no answer. */
+  ready: {
+    kind: 18,
+    fields: { round: COUNT, isNewSession: FLAG, historyId: orNull(TEXT), maxRequestLength: COUNT },
+  },
+  begin: { kind: 19, fields: { round: COUNT } },
+  /** The gateway can't reach a leader. It keeps trying, and then sends `ready`. */
+  away: { kind: 20, fields: { cause: TEXT } },
+  /** The client asks for a sign of life. Browsers have no access to the pings of WebSocket. */
+  ping: { kind: 21, fields: {} },
+  /** The gateway also sends it unasked, once a second, while it does not read from the client. */
+  pong: { kind: 22, fields: {} },
+  /** The gateway's last frame. `code` is that of a `CallError`. */
+  refused: { kind: 23, fields: { code: TEXT, message: TEXT } },
+} as const satisfies Record<string, { kind: number; fields: Fields }>;
+
+type Rows = typeof CONTROL_FRAMES;
+
+export type ControlFrame = {
+  [Type in keyof Rows]: { readonly type: Type } & ValuesOf<Rows[Type]['fields']>;
+}[keyof Rows];
+
+/** @returns a new array. */
+export function frameOf(kind: number, payload: Uint8Array): Uint8Array {
+  const frame = new Uint8Array(1 + payload.length);
+  frame[0] = kind;
+  frame.set(payload, 1);
+  return frame;
+}
+
+export function encodeControlFrame({ type, ...fields }: ControlFrame): Uint8Array {
+  return frameOf(CONTROL_FRAMES[type].kind, encode(fields));
+}
+
+/** @returns undefined for another kind of frame, and for a malformed one. */
+export function decodeControlFrame(frame: Uint8Array): ControlFrame | undefined {
+  const [type, row] = Object.entries(CONTROL_FRAMES).find(([, { kind }]) => kind === frame[0]) ?? [];
+  if (row === undefined || frame.length > 2 * MAX_TOKEN_LENGTH) {
+    return undefined;
+  }
+  const values: Record<string, unknown> = Object(decode(frame.subarray(1)));
+  const isValid = Object.entries<Fields[string]>(row.fields).every(([name, field]) => field.accepts(values[name]));
+  return isValid ? ({ ...values, type } as ControlFrame) : undefined;
+}
