@@ -16,7 +16,7 @@ import {
   AgentTerminationError,
   ConfigurationError,
   ERROR_CODES,
-} from '../../packages/core/src/base/aeron-error.ts';
+} from '../../packages/base/src/values/aeron-error.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ERROR_CODES } from '../../packages/core/src/base/aeron-error.ts';
+import { ERROR_CODES } from '../../packages/base/src/values/aeron-error.ts';
 import { readSourceFiles } from '../tidy/source-files.ts';
 import { PAGES } from './pages.ts';
 import { basicSettings, settingsPage } from './settings-page.ts';

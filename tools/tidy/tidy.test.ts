@@ -17,7 +17,7 @@ describe('tidy', () => {
     ['packages/core/src/a.ts', "import type { X } from '../../client/src/aeron.ts';", ['imports']],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver/observe';", []],
     ['packages/services/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
-    ['packages/services/src/a.ts', "import { x } from '@aeron/core/portable';", []],
+    ['packages/services/src/a.ts', "import { x } from '@aeron/base/internal';", []],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver';", ['imports']],
     ['packages/codecs/src/uri/a.ts', "import fs from 'node:fs';", ['imports']],
     ['packages/core/src/platform/node/files.ts', "import fs from 'node:fs';", []],

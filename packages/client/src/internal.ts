@@ -23,8 +23,8 @@ export {
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
-export { onAbort } from './waiting/on-abort.ts';
-export { type PendingCall, PendingCalls } from './waiting/pending-calls.ts';
+export { onAbort } from '@aeron/core/internal';
+export { type PendingCall, PendingCalls } from '@aeron/core/internal';
 export * from './waiting/ports.ts';
 export { WakeSource } from './waiting/wait-schedule.ts';
 export { Waiter } from './waiting/waiter.ts';

@@ -7,7 +7,8 @@
  */
 
 export { type Duration, type OpenOnce, openOnce, type Size } from '@aeron/core';
-export * from '@aeron/services';
+export type * from '@aeron/services';
+export { CALL_ERRORS, CallError, defineService, table } from '@aeron/services';
 export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { ClientOf, ServiceClient, SessionHolder, StandbyClient } from './typed/open-client.ts';

@@ -12,7 +12,7 @@ export {
   ERROR_CODES,
   type ErrorCategory,
   isAeronError,
-} from './base/aeron-error.ts';
+} from '@aeron/base';
 export * from './base/open-once.ts';
 export {
   bytesOf,
@@ -24,7 +24,7 @@ export {
   parseSize,
   SIZE_FORMS,
   type Size,
-} from './base/quantities.ts';
+} from '@aeron/base';
 export * from './buffer/atomic-buffer.ts';
 export {
   createIdleStrategy,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for the other packages of this project. It can change at any time. */
 
+export { assert, fail, toError, describeThrown, INT32_MAX, formatSize, formatDurationNs, isPowerOfTwo, FNV_OFFSET_BASIS, fnv1a, mix, mixText, hashOfKey, digestWord, digestLong, digestBytes, DeadlineTimer, onAbort, type PendingCall, type PendingCallsOwner, PendingCalls, TURN_BUDGET_NS, nextStride, Turns } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
 export * from './agent/agent-queue.ts';
 export * from './agent/agent-queues.ts';
@@ -12,12 +13,9 @@ export * from './agent/duty-cycle-tracker.ts';
 export * from './agent/managed-resource.ts';
 export * from './agent/schedule.ts';
 export { ignoring, polling, settledPromise, type Task, until, watchProgress, within } from './agent/task.ts';
-export * from './base/aeron-error.ts';
 export * from './base/error-data.ts';
 export * from './base/hex-dump.ts';
 export * from './base/is-approved.ts';
-export * from './base/quantities.ts';
-export * from './base/replicated-hashes.ts';
 export * from './base/state-machine.ts';
 export * from './base/version.ts';
 export * from './buffer/copy.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines replicated services, and has the types of their clients and of topics. It loads no server, no media driver
- * and no native code. `@aeron/cluster/typed` exports all of this too, and adds `serve` and `connect`.
+ * Defines replicated services, and connects to them and to topics through a gateway. It has no native code, and runs in
+ * Node, Bun and browsers. `@aeron/cluster/typed` exports all of this too, and adds `serve` and connections over UDP.
  *
  * @packageDocumentation
  */
@@ -60,6 +60,10 @@ export {
   type VersionOptions,
 } from './definition/shape.ts';
 export type { CallOptions, CommandOptions } from './session/calls.ts';
+export type { ConnectionChange, OutageOptions } from './session/outage-report.ts';
+export { connect, type TopicServerCalls, type UrlConnectOptions } from './thin/connect.ts';
+export type { TokenSource } from './thin/gateway-link.ts';
+export type { Bytes } from './wire/bytes.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
 export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
 export type { FeedOptions } from './topics/feed.ts';

@@ -35,8 +35,14 @@ export {
   validate,
 } from './definition/shape.ts';
 export { storedInputOf } from './definition/stored-values.ts';
-export type { CallTransport, Envelope, RequestLimits } from './session/call-transport.ts';
+export { BATCH_LENGTH, type CallTransport, type ClientHost, type Envelope, historyChangedError, type RequestLimits } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
+export { type OutageOptions, OutageReport } from './session/outage-report.ts';
+export { PendingRequests, type RequestKey } from './session/pending-requests.ts';
+export type { FrameSocket, OpenFrameSocket } from './thin/gateway-link.ts';
+export { openGatewayTransport } from './thin/gateway-transport.ts';
+export { portableHost } from './thin/portable-host.ts';
+export { bufferOf } from './wire/bytes.ts';
 export { recordOf, VERBATIM } from './topics/messages.ts';
 export { differencesOf, settingsOf } from './topics/settings.ts';
 export { refuseUnknown } from './topics/topic-link.ts';
@@ -138,7 +144,6 @@ export {
 } from './wire/inspection.ts';
 export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
 export {
-  bufferOf,
   countRecords,
   type DecodedRecord,
   decodeRecord,

@@ -37,10 +37,12 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
-  /^packages\/services\/src\/wire\/(encoding|frozen-copier)\.ts$/,
+  /^packages\/services\/src\/wire\/encoding\.ts$/,
   /^packages\/cluster\/src\/(typed\/state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-pieces|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
+  // Node 20 has no WebSocket.
+  /^packages\/services\/src\/thin\/web-sockets\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
@@ -76,9 +78,6 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     }
     if (sister[1] === 'driver' && !OBSERVING_ENTRY_POINTS.has(sister[2] ?? '') && !LAUNCHER.test(file.path)) {
       return `only launchers import the driver: ${specifier}`;
-    }
-    if (owner === 'services' && specifier !== '@aeron/core/portable') {
-      return `services loads no server and no native code, so it imports only @aeron/core/portable: ${specifier}`;
     }
     const allowed = ALLOWED.get(owner) ?? [];
     return allowed.includes(sister[1] ?? '')

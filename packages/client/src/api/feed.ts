@@ -9,7 +9,7 @@ import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Header } from '../subscription/header.ts';
 import { copyMessage, type Message } from '../subscription/message.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { onAbort } from '../waiting/on-abort.ts';
+import { onAbort } from '@aeron/core/internal';
 import type { WaitOptions } from '../waiting/ports.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import { withParameters } from './request-channels.ts';

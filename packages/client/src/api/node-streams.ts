@@ -8,7 +8,7 @@ import { type Duration, millisecondsOf } from '@aeron/core/internal';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import type { Turns } from '../waiting/turns.ts';
+import type { Turns } from '@aeron/core/internal';
 
 // A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow
 // consumer slows down the publisher through flow control, and memory stays bounded.

@@ -8,7 +8,7 @@
  */
 import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
-import { onAbort } from '../waiting/on-abort.ts';
+import { onAbort } from '@aeron/core/internal';
 import type { ClientPort } from '../waiting/ports.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { Image } from './image.ts';

@@ -4,7 +4,7 @@
  * event loop.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
-import { onAbort } from '../waiting/on-abort.ts';
+import { onAbort } from '@aeron/core/internal';
 import type { ClientPort } from '../waiting/ports.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Scheduler } from '@aeron/core/internal';
-import { onAbort } from './on-abort.ts';
+import { onAbort } from '@aeron/core/internal';
 
 /**
  * Waits on the event loop and keeps the process alive meanwhile.

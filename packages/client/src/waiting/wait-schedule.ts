@@ -17,8 +17,8 @@ import {
   type WatchKind,
   WatchSet,
 } from '@aeron/core/internal';
-import { DeadlineTimer } from './deadline-timer.ts';
-import { Turns } from './turns.ts';
+import { DeadlineTimer } from '@aeron/core/internal';
+import { Turns } from '@aeron/core/internal';
 
 const SOURCE_STAGE = 0;
 export const WAITER_STAGE = 1;

@@ -27,7 +27,7 @@ import {
   NS_PER_MS,
   parseDurationMs,
 } from '@aeron/core/internal';
-import type { Envelope, RequestLimits } from '@aeron/services/internal';
+import { type Envelope, PendingRequests, type RequestKey, type RequestLimits } from '@aeron/services/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';
@@ -43,8 +43,6 @@ import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
 import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
-import type { RequestKey } from './pending-requests.ts';
-import { PendingRequests } from './pending-requests.ts';
 
 /** The options of {@link ClusterClient.connect}. */
 export type ClusterConnectOptions = ClusterClientOptions & {
@@ -72,7 +70,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
-  readonly #requests: PendingRequests;
+  readonly #requests: PendingRequests<MessageBytes | MessageParts, ClusterMessage>;
   readonly #adminRequests: AdminRequests;
   #connectError: Error | undefined;
   #lossReason: Error | undefined;
@@ -126,6 +124,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       // The queries of a reader may wait for long, and can't end one leader after the other.
       leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.#link.leaderSeenNs),
       obstacle: () => this.#obstacle(),
+      maxLength: () => this.maxMessageLength,
     });
     this.#adminRequests = new AdminRequests({
       clock: config.platform.clock,

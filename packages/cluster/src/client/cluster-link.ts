@@ -5,7 +5,8 @@
  */
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
-import { AeronError } from '@aeron/core';
+import type { AeronError } from '@aeron/core';
+import { historyChangedError } from '@aeron/services/internal';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
@@ -235,9 +236,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     const { historyId } = this.known;
     this.#lastHistoryId = historyId;
     if (lastHistoryId !== undefined && historyId !== lastHistoryId) {
-      const problem = 'the cluster has another history, because it was restored or founded anew';
-      const text = `${problem}: historyId=${historyId} lastHistoryId=${lastHistoryId}. It may lack what it has confirmed before`;
-      this.#listener.onHistoryChanged(new AeronError('CLUSTER_HISTORY_CHANGED', text));
+      this.#listener.onHistoryChanged(historyChangedError(historyId, lastHistoryId));
     }
     this.#listener.onConnected(cause);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AgentTerminationError } from '../base/aeron-error.ts';
+import { AgentTerminationError } from '@aeron/base/internal';
 import type { Agent } from './agent.ts';
 import { AgentInvoker } from './agent-invoker.ts';
 

@@ -5,7 +5,7 @@
  *
  * @source agrona/AgentInvoker
  */
-import { isAeronError, toError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from './agent.ts';
 
 export interface AgentInvokerOptions {

@@ -7,7 +7,7 @@
  *     new ThreadLocalQueues<Queues>()                                    // all agents in one thread
  *     new RingQueues<Queues>(memory)                                     // in each thread, over the same memory
  */
-import { AeronError, assert } from '../base/aeron-error.ts';
+import { AeronError, assert } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { OneToOneRingBuffer } from '../concurrent/one-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';

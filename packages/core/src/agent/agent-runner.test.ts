@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AgentTerminationError } from '../base/aeron-error.ts';
+import { AgentTerminationError } from '@aeron/base/internal';
 import { AgentRunner } from './agent-runner.ts';
 import { BackoffIdleStrategy, FixedIdleStrategy, IDLE_CONTINUE, type IdleStrategy } from './idle-strategy.ts';
 

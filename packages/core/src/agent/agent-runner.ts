@@ -5,7 +5,7 @@
  *
  * @source agrona/AgentRunner
  */
-import { assert, toError } from '../base/aeron-error.ts';
+import { assert, toError } from '@aeron/base/internal';
 import type { Scheduler } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 import type { Agent } from './agent.ts';

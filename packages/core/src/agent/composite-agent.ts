@@ -5,7 +5,7 @@
  *
  * @source agrona/CompositeAgent, aeron-driver/FixedNameCompositeAgent
  */
-import { assert } from '../base/aeron-error.ts';
+import { assert } from '@aeron/base/internal';
 import type { Threads } from '../platform/ports.ts';
 import type { Agent } from './agent.ts';
 import { Schedule, type ScheduleDependencies } from './schedule.ts';

@@ -4,7 +4,7 @@
  * error in one resource is reported and does not affect the others.
  */
 
-import { isAeronError, toError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '@aeron/base/internal';
 import type { ErrorHandler } from './agent.ts';
 
 /** @source aeron-driver/DriverManagedResource */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { AeronError, isAeronError } from '../base/aeron-error.ts';
-import { formatDurationNs } from '../base/quantities.ts';
+import { AeronError, isAeronError } from '@aeron/base/internal';
+import { formatDurationNs } from '@aeron/base/internal';
 import type { Clock } from '../platform/ports.ts';
 
 /**

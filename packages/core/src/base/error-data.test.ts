@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronError, ConfigurationError, isAeronError } from './aeron-error.ts';
+import { AeronError, ConfigurationError, isAeronError } from '@aeron/base/internal';
 import { errorFromData, errorToData } from './error-data.ts';
 
 function sent(error: unknown): Error {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks code of the user for a permission, and fails closed. */
-import { AeronError, toError } from './aeron-error.ts';
+import { AeronError, toError } from '@aeron/base/internal';
 
 /**
  * Only `true` approves. A throw, a promise or any other result refuses, and is reported.

@@ -3,7 +3,7 @@
  * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
  * See ADR 248.
  */
-import { AeronError } from './aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 
 /** A client, a driver or anything else that {@link openOnce} can close. */
 export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };

@@ -3,7 +3,7 @@
  * A state with a table of allowed transitions. The resource that owns the state changes it only through `transition`,
  * so a forbidden step fails where it happens.
  */
-import { assert } from './aeron-error.ts';
+import { assert } from '@aeron/base/internal';
 
 /** State → states that may follow it. */
 export type Transitions<S extends string> = Readonly<Record<S, readonly S[]>>;

@@ -6,7 +6,7 @@
  * @hot
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fullFence } from '../buffer/memory-order.ts';
 import {

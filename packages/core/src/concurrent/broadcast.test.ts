@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { isAeronError } from '../base/aeron-error.ts';
+import { isAeronError } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { BROADCAST_TRAILER_LENGTH } from './broadcast-descriptor.ts';
 import { BroadcastReceiver } from './broadcast-receiver.ts';

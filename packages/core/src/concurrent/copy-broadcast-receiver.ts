@@ -6,7 +6,7 @@
  * @source agrona/CopyBroadcastReceiver
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { BroadcastReceiver } from './broadcast-receiver.ts';
 import type { MessageHandler } from './ring-buffer-descriptor.ts';

@@ -8,7 +8,7 @@
  * @hot
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { fenceAfterRelease } from '../buffer/memory-order.ts';
 import type { MessageHandler } from './ring-buffer-descriptor.ts';

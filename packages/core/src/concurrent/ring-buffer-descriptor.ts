@@ -9,7 +9,7 @@
  * @source agrona/RingBufferDescriptor, agrona/RecordDescriptor
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 
 export const RECORD_HEADER_LENGTH = 8;

@@ -4,7 +4,7 @@
  * functions. The ring can be consumed afterwards in every case.
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import {
   PADDING_TYPE_ID,

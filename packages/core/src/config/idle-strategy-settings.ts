@@ -11,8 +11,8 @@ import {
   IDLE_YIELD,
   type IdleStrategy,
 } from '../agent/idle-strategy.ts';
-import { ConfigurationError } from '../base/aeron-error.ts';
-import { parseDurationNs } from '../base/quantities.ts';
+import { ConfigurationError } from '@aeron/base/internal';
+import { parseDurationNs } from '@aeron/base/internal';
 import { text } from './setting-kinds.ts';
 import type { Setting } from './settings.ts';
 

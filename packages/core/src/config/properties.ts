@@ -2,7 +2,7 @@
 /**
  * Parses properties files as the reference's drivers do.
  */
-import { ConfigurationError } from '../base/aeron-error.ts';
+import { ConfigurationError } from '@aeron/base/internal';
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { isAeronError } from '../base/aeron-error.ts';
+import { isAeronError } from '@aeron/base/internal';
 import { resolveSettings } from './resolve-settings.ts';
 import { boolean, choice, decimal, duration, int64, integer, list, size, text } from './setting-kinds.ts';
 import { joinSettings, type SettingsConfig, type SettingsRule, settingsTable } from './settings.ts';

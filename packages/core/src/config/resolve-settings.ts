@@ -3,7 +3,7 @@
  * Resolves a settings table to a frozen, typed record. Each value comes from the first source that has one: options,
  * environment, properties, default. All invalid settings are reported together.
  */
-import { ConfigurationError } from '../base/aeron-error.ts';
+import { ConfigurationError } from '@aeron/base/internal';
 import { duration } from './setting-kinds.ts';
 import {
   environmentName,

@@ -11,7 +11,7 @@ import {
   parseDurationNs,
   parseSize,
   SIZE_FORMS,
-} from '../base/quantities.ts';
+} from '@aeron/base/internal';
 import type { Parsed, Setting, SettingFacts } from './settings.ts';
 
 interface Facts<D> extends SettingFacts {

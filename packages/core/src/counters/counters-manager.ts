@@ -6,7 +6,7 @@
  * @source agrona/CountersManager
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 import { AtomicCounter } from './atomic-counter.ts';

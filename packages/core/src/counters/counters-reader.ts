@@ -6,7 +6,7 @@
  * @source agrona/CountersReader
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,

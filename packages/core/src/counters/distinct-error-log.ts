@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error log of a process in shared memory: its writer, its reader, and its text form. */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { errorText } from '../base/error-data.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { OpenFile, Platform } from '../platform/ports.ts';

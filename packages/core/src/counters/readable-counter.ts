@@ -5,7 +5,7 @@
  * @source aeron-client/ReadableCounter
  */
 
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { CounterState, counterOffset } from './counters-descriptor.ts';
 import type { CountersReader } from './counters-reader.ts';

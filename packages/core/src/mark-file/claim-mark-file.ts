@@ -11,7 +11,7 @@
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
 
-import { AeronError, toError } from '../base/aeron-error.ts';
+import { AeronError, toError } from '@aeron/base/internal';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
 import { asFileError } from '../platform/map-range.ts';

@@ -5,7 +5,7 @@
  * @source agrona/MarkFile
  */
 
-import { AgentTerminationError } from '../base/aeron-error.ts';
+import { AgentTerminationError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { isRemoved } from '../platform/durable-files.ts';
 import type { Files, MappedFile, OpenFile, Platform } from '../platform/ports.ts';

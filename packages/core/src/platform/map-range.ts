@@ -3,7 +3,7 @@
  * Rules for mapped ranges, the same for all providers. Access to mapped memory beyond the end of the file would crash
  * the process.
  */
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { MapOptions } from './ports.ts';
 
 /** A range inside of its file. */

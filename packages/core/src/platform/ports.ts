@@ -5,6 +5,7 @@
  * real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that both pass
  * (platform/conformance).
  */
+import type { Scheduler } from '@aeron/base/internal';
 
 /** Highest UDP port. */
 export const PORT_MAX = 65_535;
@@ -535,23 +536,7 @@ export interface ThreadWatch {
   close(): void;
 }
 
-/** Runs callbacks later, on the event loop or in virtual time. */
-export interface Scheduler {
-  /**
-   * Runs the callback in the next turn of the event loop.
-   *
-   * @param keepAlive whether the process stays alive for it; default true.
-   * @returns a handle for `cancel`.
-   */
-  soon(callback: () => void, keepAlive?: boolean): unknown;
-  /**
-   * Runs the callback after `delayMs`, which is rounded up to whole ms. `keepAlive`: whether the process stays alive
-   * for it.
-   */
-  after(delayMs: number, callback: () => void, keepAlive: boolean): unknown;
-  /** Cancels a callback. A no-op if it has already run. */
-  cancel(handle: unknown): void;
-}
+export type { Scheduler };
 
 /** A named channel for messages within the process. */
 export interface DiagnosticChannel {

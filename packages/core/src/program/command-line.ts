@@ -10,7 +10,7 @@
  */
 
 import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';
-import { DURATION_FORMS } from '../base/quantities.ts';
+import { DURATION_FORMS } from '@aeron/base/internal';
 import { COMMIT, VERSION } from '../base/version.ts';
 import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of a program, described as data. The help text and the check of the arguments follow from the rows. */
-import { ConfigurationError } from '../base/aeron-error.ts';
+import { ConfigurationError } from '@aeron/base/internal';
 import { wrapWords } from '../config/settings-text.ts';
 import { nearestName } from './nearest-name.ts';
 

@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ConfigurationError } from '../base/aeron-error.ts';
+import { ConfigurationError } from '@aeron/base/internal';
 import { parseProperties } from '../config/properties.ts';
 import { environmentNameOf } from '../config/settings.ts';
 

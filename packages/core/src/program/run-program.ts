@@ -4,7 +4,7 @@
  * has gone wrong and what to do about it, and sets the exit status.
  */
 import { readdirSync } from 'node:fs';
-import { isAeronError, toError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '@aeron/base/internal';
 import type { SettingsTable } from '../config/settings.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
 import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';

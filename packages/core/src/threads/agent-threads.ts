@@ -4,7 +4,7 @@
  * crashed: then `failed` resolves, and the owner closes the other threads and itself.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { isAeronError, toError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '@aeron/base/internal';
 import type { Platform } from '../platform/ports.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 

@@ -2,7 +2,7 @@
 /** A server whose duty cycles the application runs. */
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker } from '../agent/agent-invoker.ts';
-import { isAeronError } from '../base/aeron-error.ts';
+import { isAeronError } from '@aeron/base/internal';
 import type { RunningServer, Server } from './server.ts';
 
 export interface InvokedServer extends RunningServer {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server that runs in the calling thread, with further threads for some of its agents if it has any. */
-import { isAeronError, toError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '@aeron/base/internal';
 import { type RunningAgent, runAgent, type ThreadPlatform, type ThreadUse } from './run-agent.ts';
 import type { RunningServer, Server } from './server.ts';
 

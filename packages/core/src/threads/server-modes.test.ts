@@ -11,7 +11,7 @@ import {
 } from '../agent/agent-queues.ts';
 import { CompositeAgent } from '../agent/composite-agent.ts';
 import { FixedIdleStrategy } from '../agent/idle-strategy.ts';
-import { AgentTerminationError } from '../base/aeron-error.ts';
+import { AgentTerminationError } from '@aeron/base/internal';
 import type { Platform } from '../platform/ports.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';

@@ -4,7 +4,7 @@
  * protocol.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { AeronError, isAeronError } from '../base/aeron-error.ts';
+import { AeronError, isAeronError } from '@aeron/base/internal';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadContext } from '../platform/ports.ts';
 import type { LocalServer } from './local-server.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
-import { AgentTerminationError } from '../base/aeron-error.ts';
+import { AgentTerminationError } from '@aeron/base/internal';
 import type { WaitResult, WakePipes } from '../platform/ports.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';

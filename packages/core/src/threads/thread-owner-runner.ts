@@ -8,7 +8,7 @@
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
-import { toError } from '../base/aeron-error.ts';
+import { toError } from '@aeron/base/internal';
 import type { Datagrams, Platform, WaitResult } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 

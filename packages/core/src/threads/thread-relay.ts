@@ -9,7 +9,7 @@
  *       RelayedThreads ──requests──▶ ThreadRelay ──spawn──▶ threads of agents
  *                      ◀──events───
  */
-import { AeronError, toError } from '../base/aeron-error.ts';
+import { AeronError, toError } from '@aeron/base/internal';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';

@@ -5,7 +5,7 @@
  * and `onFailure` cleans up its files.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { AeronError } from '../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle } from '../platform/ports.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';

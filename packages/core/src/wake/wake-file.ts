@@ -7,7 +7,7 @@
  *     per sleeper: state, signalled keys
  */
 
-import { isAeronError } from '../base/aeron-error.ts';
+import { isAeronError } from '@aeron/base/internal';
 import type { CountersReader } from '../counters/counters-reader.ts';
 import type { MappedFile, Platform, WakePipeWriter } from '../platform/ports.ts';
 import {

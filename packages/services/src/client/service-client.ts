@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The object that has a function for each command and query of a service. */
 
-import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
+import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/base/internal';
 import { limitProblem } from '../definition/limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { Definition } from '../definition/service-definition.ts';

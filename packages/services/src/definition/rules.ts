@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One version of a service as data, and its outline. */
-import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/core/portable';
+import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/base/internal';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/fields.ts';
 import { MAX_DURATION_MS, MIN_AGE_MS, PLAIN_NAME, RESERVED_PREFIX, TOPIC_NAME_RULE } from '../wire/topic-values.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
-import { AeronError, type Duration, type Size } from '@aeron/core/portable';
+import { AeronError, type Duration, type Size } from '@aeron/base/internal';
 import type { MessageHeaders } from '../wire/records.ts';
 
 /** The types that a table can have as keys. */

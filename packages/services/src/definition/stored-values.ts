@@ -3,10 +3,11 @@
  * What is stored of a value that a schema has checked. Whoever reads it validates it again, with the schema of its own
  * release. So the stored form must give the checked value once more. See ADR 272.
  */
-import { AeronError } from '@aeron/core/portable';
+import { AeronError } from '@aeron/base/internal';
 import { MAX_VALUE_LENGTH } from '../wire/envelope.ts';
 import { FrozenCopier, isDate } from '../wire/frozen-copier.ts';
 import { type Schema, validate } from './shape.ts';
+import { BYTES } from '../wire/bytes.ts';
 
 type PlainRecord = Record<string, unknown>;
 
@@ -67,7 +68,7 @@ function isSame(plain: unknown, other: unknown): boolean {
     return Array.isArray(other) && plain.length === other.length && plain.every((item, at) => isSame(item, other[at]));
   }
   if (plain instanceof Uint8Array) {
-    return other instanceof Uint8Array && Buffer.compare(plain, other) === 0;
+    return other instanceof Uint8Array && BYTES.compare(plain, other) === 0;
   }
   if (!isRecord(plain) || !isRecord(other)) {
     return isDate(plain) && isDate(other) && plain.getTime() === other.getTime();

@@ -3,6 +3,11 @@
  * All that a client needs from below: a way to a cluster, and a clock. Caller ids, stored answers, batches and loops
  * lie above it, so they are the same for every transport. See ADR 252.
  */
+import { type Bytes } from '../wire/bytes.ts';
+import { AeronError } from '@aeron/base/internal';
+
+/** Fits one message if the term length is 1 MiB or more. */
+export const BATCH_LENGTH = 64 * 1024;
 
 /** Carries encoded requests to the leader of a cluster, or to a standby, and brings their answers back. */
 export interface CallTransport {
@@ -20,8 +25,8 @@ export interface CallTransport {
    * Sends requests in the order of the calls, and sends a repeatable one again after a failover.
    *
    * @returns the answer that the envelope has unpacked for this id.
-   * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED or
-   * CLUSTER_NOT_STANDBY.
+   * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED,
+   * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer>;
   /** Whether the request with this id has an `itemLength`, and still waits for its answer. */
@@ -61,7 +66,7 @@ export interface Envelope {
   /** Makes one message of the items. It is valid until the next call. */
   pack(items: readonly Uint8Array[]): Uint8Array;
   /** Calls `onAnswer` for each answer in a message. */
-  unpack(data: Buffer, onAnswer: (id: number, answer: unknown) => void): void;
+  unpack(data: Bytes, onAnswer: (id: number, answer: unknown) => void): void;
 }
 
 /** How a request is sent, and how long it waits. */
@@ -84,4 +89,10 @@ export interface RequestLimits {
    * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
    */
   readonly waitsForNews?: boolean;
+}
+
+export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
+  const problem = 'the cluster has another history, because it was restored or founded anew';
+  const facts = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
+  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${facts}. It may lack what it has confirmed before`);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
-import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/core/portable';
+import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
@@ -29,6 +29,7 @@ import { isName, NAME_RULE } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import type { CallTransport, Envelope, RequestLimits } from './call-transport.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -179,7 +180,7 @@ export class Calls {
     const isPatient = options.timeoutMs === undefined;
     const deadlineMs = isPatient ? undefined : this.nowMs() + timeoutMs;
     let forgottenCount = 0;
-    let command: Buffer | undefined;
+    let command: Bytes | undefined;
     for (let attempt = 1; ; attempt++) {
       const known = pinned ?? this.caller;
       const isFirst = attempt === 1 && known !== undefined;
@@ -203,7 +204,7 @@ export class Calls {
         traceparent,
         input: plain,
       });
-      command = Buffer.from(encode(fields));
+      command = BYTES.from(encode(fields));
       let sendCount = 0;
       let answer: Outcome;
       try {
@@ -285,7 +286,7 @@ export class Calls {
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     const id = this.#nextId++;
     const request = build(id);
-    const bytes = Buffer.from(encode(requestFields(request)));
+    const bytes = BYTES.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#transport.isStandby;
     const mayApply = request.type === ACTIVATE || request.type === SET_LIMIT;
     const limits = {
@@ -299,11 +300,11 @@ export class Calls {
       outlivesHistory,
       waitsForNews,
     };
-    const answered = this.#transport.request<Outcome | Buffer>(bytes, id, limits);
+    const answered = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
     const answer = await this.#transport.host.turns
       .pass(answered)
       .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
-    if (Buffer.isBuffer(answer)) {
+    if (answer instanceof Uint8Array) {
       const facts = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
       const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
       throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
@@ -323,7 +324,7 @@ function inputOf(command: Uint8Array): unknown {
 }
 
 function detached(plain: unknown): unknown {
-  return plain === undefined ? undefined : decode(Buffer.from(encode(plain)));
+  return plain === undefined ? undefined : decode(BYTES.from(encode(plain)));
 }
 
 /**
@@ -356,6 +357,7 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
   const known: Record<string, string> = {
     TIMEOUT: 'TIMEOUT',
     CLOSED: 'CLOSED',
+    AUTHENTICATION_REJECTED: 'UNAUTHENTICATED',
     CLUSTER_SESSION_LOST: 'SESSION_LOST',
     CLUSTER_HISTORY_CHANGED: 'HISTORY_CHANGED',
     CLUSTER_NOT_STANDBY: 'NOT_STANDBY',

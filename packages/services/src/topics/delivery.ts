@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One message at a worker: what the worker knows of it, and what its handler can do with it. */
 
-import type { Duration } from '@aeron/core/portable';
+import type { Duration } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { MAX_RECORD_LENGTH } from '../wire/records.ts';
@@ -14,6 +14,7 @@ import {
 } from '../wire/work-values.ts';
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, timeMsOf } from './topic-link.ts';
+import { type Bytes } from '../wire/bytes.ts';
 
 /** A long message must leave room for its causes. */
 const MAX_CAUSE_LENGTH = 300;
@@ -72,7 +73,7 @@ export interface FailedDelivery {
 /** What the messages of one lease share. */
 export interface Batch {
   readonly lease: number;
-  readonly records: Buffer;
+  readonly records: Bytes;
   readonly maxDeliveries: number;
   readonly arrivedMs: number;
   /** The lease lasts at least until then. */
@@ -82,7 +83,7 @@ export interface Batch {
 /** What a delivery needs from its worker. */
 export interface DeliveryHost {
   extend(holding: Holding, duration: Duration | undefined): Promise<void>;
-  outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Buffer };
+  outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Bytes };
   epochMs(): number;
 }
 
@@ -107,7 +108,7 @@ export class Holding {
   /** What the handler has chosen with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
   /** The records that the handler has published, by topic. */
-  outputs: Map<string, Buffer[]> | undefined;
+  outputs: Map<string, Bytes[]> | undefined;
   outputLength = 0;
   #abort: AbortController | undefined;
 
@@ -174,7 +175,7 @@ export class Delivery implements Delivered {
     return (target, value, options = {}) => {
       const holding = this.#open('publish');
       const { topic, record } = this.#host.outputOf(target, value, options);
-      const outputs = holding.outputs ?? new Map<string, Buffer[]>();
+      const outputs = holding.outputs ?? new Map<string, Bytes[]>();
       const records = outputs.get(topic) ?? [];
       const length = holding.outputLength + record.length;
       if (length > MAX_RECORD_LENGTH || (records.length === 0 && outputs.size === MAX_OUTPUT_COUNT)) {

@@ -4,7 +4,7 @@
  * the same entry. So this side keeps nothing that matters: whenever it is unsure, it takes the name anew, which fences
  * the commands that are still on their way, and tells it where to go on. See ADR 274.
  */
-import { AeronError, fail } from '@aeron/core/portable';
+import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, isRefusalByService, messageOf } from '../wire/call-error.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as applications see them, and how their values become records and back. */
 
-import type { Duration } from '@aeron/core/portable';
+import type { Duration } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
@@ -22,6 +22,7 @@ import {
 } from '../wire/records.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import { boundedMs, timeMsOf } from './topic-link.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';
@@ -145,9 +146,9 @@ export function recordOf(
   given: unknown,
   { key, id, headers, delay, at }: MessageOptions,
   isTraced = true,
-): Buffer {
+): Bytes {
   if (schema === VERBATIM) {
-    return Buffer.from(plainBytes(given));
+    return BYTES.from(plainBytes(given));
   }
   const traceparent = isTraced ? activeTraceparent() : undefined;
   const record = encodeRecord({
@@ -170,7 +171,7 @@ export function recordOf(
 
 function plainBytes(value: unknown): Uint8Array {
   if (typeof value === 'string' && !LONE_SURROGATE.test(value)) {
-    return Buffer.from(value);
+    return BYTES.from(value);
   }
   if (!ArrayBuffer.isView(value)) {
     const type = typeof value === 'string' ? 'a string with a lone surrogate' : typeof value;
@@ -196,7 +197,7 @@ function packedBytes(schema: Schema, given: unknown): Uint8Array {
 }
 
 function shortText(name: string, text: string): string {
-  if (!isName(text) || (3 * text.length > MAX_KEY_LENGTH && Buffer.byteLength(text) > MAX_KEY_LENGTH)) {
+  if (!isName(text) || (3 * text.length > MAX_KEY_LENGTH && BYTES.byteLength(text) > MAX_KEY_LENGTH)) {
     throw invalid(
       `expected a string of 1 to ${MAX_KEY_LENGTH} bytes: ${name}=${String(text).slice(0, 40)} type=${typeof text}`,
     );

@@ -4,13 +4,14 @@
  * it is applied once, whatever happens to the leader.
  */
 
-import { fail } from '@aeron/core/portable';
+import { fail } from '@aeron/base/internal';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';
 import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 /**
  * With this many batches on their way, further messages collect in one. An entry costs the members more than 100
@@ -29,7 +30,7 @@ export interface Published {
 }
 
 interface Entry {
-  readonly record: Buffer;
+  readonly record: Bytes;
   readonly resolve: (published: Published) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -69,7 +70,7 @@ export class Producer {
   }
 
   /** @throws CallError ABORTED at once if the signal is aborted already. */
-  publish(record: Buffer, options: CallOptions): Promise<Published> {
+  publish(record: Bytes, options: CallOptions): Promise<Published> {
     if (options.signal?.aborted) {
       const cause = options.signal.reason;
       throw new CallError('ABORTED', `publish: ${messageOf(cause)}`, { outcome: 'not-applied', cause });
@@ -160,7 +161,7 @@ export class Producer {
   #send(batch: Batch): void {
     const { entries, length, deadlineMs } = batch;
     const records =
-      (entries.length === 1 ? entries[0]?.record : undefined) ?? Buffer.concat(entries.map(recordOf), length);
+      (entries.length === 1 ? entries[0]?.record : undefined) ?? BYTES.concat(entries.map(recordOf), length);
     this.#sentCount++;
     batch.attemptCount++;
     const options =
@@ -221,7 +222,7 @@ export class Producer {
   }
 }
 
-function recordOf({ record }: Entry): Buffer {
+function recordOf({ record }: Entry): Bytes {
   return record;
 }
 

@@ -3,13 +3,14 @@
  * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
  * messages, so a failover can cause neither gaps nor repeats.
  */
-import { fail, isAeronError } from '@aeron/core/portable';
+import { fail, isAeronError } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
-import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
+import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
 import type { MessageDecoder, MessageFacts } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
+import { bufferOf } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** The reads of one loop that are on their way, so that the leader need not wait for the next one. */

@@ -10,7 +10,7 @@ import {
   parseSize,
   SIZE_FORMS,
   type Size,
-} from '@aeron/core/portable';
+} from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types by which an application uses topics. */
-import type { Duration, Size } from '@aeron/core/portable';
+import type { Duration, Size } from '@aeron/base/internal';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
 import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
@@ -9,6 +9,7 @@ import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { Position } from './topic-link.ts';
+import { type Bytes } from '../wire/bytes.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {
@@ -165,7 +166,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * The topic with the dead letters of a shared consumer. Each has the headers `aeron-offset`, `aeron-time-ms`,
    * `aeron-deliveries`, `aeron-reason` and `aeron-error`.
    */
-  deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Buffer> ? Body : DeadLetter<Body>>;
+  deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Bytes> ? Body : DeadLetter<Body>>;
   /** Gives a shared consumer its dead letters again. No other consumer gets them. @returns their number. */
   redeliver(consumer: string, options?: CallOptions): Promise<number>;
 }
@@ -190,7 +191,7 @@ export type DeadLetter<Body> =
 export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redeliver'> & ManagedTopic;
 
 /** A named log of messages, which many programs write and many read. */
-export interface Topic<Output = Buffer, Input = Uint8Array | string>
+export interface Topic<Output = Bytes, Input = Uint8Array | string>
   extends ConsumableTopic<Contents<Output>>,
     ManagedTopic {
   /**
@@ -211,10 +212,10 @@ export interface Topic<Output = Buffer, Input = Uint8Array | string>
 }
 
 /** A message of a topic, as a loop gets it. */
-export type Message<Value = Buffer> = Stored<Contents<Value>>;
+export type Message<Value = Bytes> = Stored<Contents<Value>>;
 
 /** A message of a topic, as the handler of a worker gets it. */
-export type WorkMessage<Value = Buffer> = MessageFacts & Contents<Value> & Delivered;
+export type WorkMessage<Value = Bytes> = MessageFacts & Contents<Value> & Delivered;
 
 /** The calls of a client for the topics of a service that has them. */
 export interface TopicCalls {
@@ -238,5 +239,5 @@ export interface StandbyTopicCalls extends Pick<TopicCalls, 'topics'> {
   topic<S extends Schema | undefined = undefined>(
     name: string,
     options?: Pick<TopicOptions<S>, 'schema' | 'owner' | keyof CallOptions>,
-  ): Promise<ReadableTopic<Contents<S extends Schema ? OutputOf<S> : Buffer>>>;
+  ): Promise<ReadableTopic<Contents<S extends Schema ? OutputOf<S> : Bytes>>>;
 }

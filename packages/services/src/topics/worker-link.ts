@@ -16,6 +16,7 @@ import {
 } from '../wire/work-values.ts';
 import type { Holding } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
+import { BYTES } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** A lease outlasts the deadline by this much, so that the worker's own report comes first. */
@@ -190,7 +191,7 @@ export class WorkerLink {
     while (followsPlainDone && this.#isOpen && this.#done.length > 0) {
       void this.take();
     }
-    const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: Buffer.concat(records) }));
+    const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: BYTES.concat(records) }));
     const input = { ...this.#named, lease: batch.lease, id, outputs: parts };
     void this.#send(() =>
       this.#source.link.command('aeron.finish', input, { timeoutMs: WITHOUT_END }).catch(onRefused),

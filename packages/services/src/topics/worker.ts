@@ -4,15 +4,16 @@
  * told. The cluster decides what follows from that. See ADR 268 and ADR 269.
  */
 
-import { AeronError, type Duration } from '@aeron/core/portable';
+import { AeronError, type Duration } from '@aeron/base/internal';
 import { CallError } from '../wire/call-error.ts';
-import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
+import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
 import { type FailedMessage, type Leased, MAX_TAKE_COUNT, type RepeatReason } from '../wire/work-values.ts';
 import { Delivery, type DeliveryHost, errorTextOf, type FailedDelivery, Holding } from './delivery.ts';
 import type { Source } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
+import { bufferOf } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** A worker takes in advance the messages that it will handle during one request, but for no longer than this. */

@@ -3,6 +3,7 @@
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 import { skipPackedValues } from './scanning.ts';
+import { BYTES } from './bytes.ts';
 
 /** Decimal digits in ASCII. A native integer would come back as a number, or make each long number a bigint. */
 const BIGINT_TYPE = 0;
@@ -20,7 +21,7 @@ const WRITER_LENGTH = 64 * 1024;
 const extensionCodec = new ExtensionCodec();
 extensionCodec.register({
   type: BIGINT_TYPE,
-  encode: (value) => (typeof value === 'bigint' ? Buffer.from(value.toString(), 'latin1') : null),
+  encode: (value) => (typeof value === 'bigint' ? BYTES.from(value.toString()) : null),
   decode: (digits) => {
     const text = String.fromCharCode(...digits.subarray(0, MAX_BIGINT_DIGITS + 1));
     if (text.length > MAX_BIGINT_DIGITS || !/^-?\d+$/.test(text)) {

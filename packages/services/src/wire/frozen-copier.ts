@@ -3,8 +3,7 @@
  * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
  * that loads a snapshot would differ from one that has applied the log.
  */
-import { crc32 } from 'node:zlib';
-import { AeronError, fnv1a, mix, mixText } from '@aeron/core/portable';
+import { AeronError, fnv1a, mix, mixText, nodeModule, fail } from '@aeron/base/internal';
 
 const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -47,6 +46,14 @@ const MIN_SLICE_LENGTH = 13;
 /** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
+
+let zlib: typeof import('node:zlib') | undefined;
+
+/** Only members hash. So a client never loads zlib, which a browser lacks. */
+function crc32(data: string | Uint8Array): number {
+  zlib ??= nodeModule<typeof import('node:zlib')>('node:zlib') ?? fail('a member needs process.getBuiltinModule');
+  return zlib.crc32(data);
+}
 
 /** Not `instanceof`: a test runner has more than one Date. */
 export function isDate(value: unknown): value is Date {

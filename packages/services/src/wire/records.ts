@@ -10,7 +10,8 @@
  * header:  u8 length of the name | u16 length of the text | name | text
  * ```
  */
-import { hashOfKey } from '@aeron/core/portable';
+import { hashOfKey } from '@aeron/base/internal';
+import { BYTES, type Bytes } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
 /** It leaves room for the headers of a dead letter within the longest answer. */
@@ -46,29 +47,25 @@ export interface RecordFields {
 }
 
 export interface DecodedRecord extends RecordFields {
-  readonly value: Buffer;
-}
-
-export function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  readonly value: Bytes;
 }
 
 export function headersLengthOf(headers: MessageHeaders): number {
   let length = 0;
   for (const name in headers) {
-    length += FIELD_HEADER_LENGTH + Buffer.byteLength(name) + Buffer.byteLength(headers[name] as string);
+    length += FIELD_HEADER_LENGTH + BYTES.byteLength(name) + BYTES.byteLength(headers[name] as string);
   }
   return length;
 }
 
 function recordLengthOf({ key, id, headers, value, delayMs, atMs }: RecordFields): number {
   const waitLength = (delayMs ?? atMs) === undefined ? 0 : WAIT_LENGTH;
-  const textLength = (key === undefined ? 0 : Buffer.byteLength(key)) + (id === undefined ? 0 : Buffer.byteLength(id));
+  const textLength = (key === undefined ? 0 : BYTES.byteLength(key)) + (id === undefined ? 0 : BYTES.byteLength(id));
   return PREFIX_LENGTH + textLength + headersLengthOf(headers) + waitLength + value.length;
 }
 
 /** The parts must be within their limits, and the target must have room. @returns the position behind the record. */
-function writeRecord(target: Buffer, start: number, parts: RecordFields): number {
+function writeRecord(target: Bytes, start: number, parts: RecordFields): number {
   const { key, id, headers, value, isPacked, delayMs, atMs } = parts;
   const wait = delayMs ?? atMs;
   const keyLength = key === undefined ? 0 : target.write(key, start + PREFIX_LENGTH);
@@ -92,8 +89,8 @@ function writeRecord(target: Buffer, start: number, parts: RecordFields): number
   return position + value.length;
 }
 
-export function encodeRecord(parts: RecordFields): Buffer {
-  const record = Buffer.allocUnsafe(recordLengthOf(parts));
+export function encodeRecord(parts: RecordFields): Bytes {
+  const record = BYTES.allocUnsafe(recordLengthOf(parts));
   writeRecord(record, 0, parts);
   return record;
 }
@@ -119,7 +116,7 @@ export function recordEndOf(records: Uint8Array, start: number): number {
   return start + PREFIX_LENGTH + textLength + headersLength + valueLength;
 }
 
-function isOwnHeaderAt(records: Buffer, position: number): boolean {
+function isOwnHeaderAt(records: Bytes, position: number): boolean {
   const nameStart = position + FIELD_HEADER_LENGTH;
   return (
     records[nameStart] === OWN_HEADER_PREFIX.charCodeAt(0) &&
@@ -132,7 +129,7 @@ function isOwnHeaderAt(records: Buffer, position: number): boolean {
  *
  * @returns the number of records; undefined unless the bytes are whole, valid records without headers of the cluster.
  */
-export function countRecords(records: Buffer): number | undefined {
+export function countRecords(records: Bytes): number | undefined {
   let count = 0;
   for (let start = 0; start < records.length; count++) {
     if (start + PREFIX_LENGTH > records.length) {
@@ -152,7 +149,7 @@ export function countRecords(records: Buffer): number | undefined {
   return count;
 }
 
-function areHeadersValid(records: Buffer, start: number): boolean {
+function areHeadersValid(records: Bytes, start: number): boolean {
   const valueStart = valueStartOf(records, start);
   let position = headersStartOf(records, start);
   if (valueStart - position > MAX_HEADERS_LENGTH) {
@@ -165,7 +162,7 @@ function areHeadersValid(records: Buffer, start: number): boolean {
 }
 
 /** The value is a view of `records`. */
-export function decodeRecord(records: Buffer, start: number): DecodedRecord {
+export function decodeRecord(records: Bytes, start: number): DecodedRecord {
   const keyStart = start + PREFIX_LENGTH;
   const idStart = keyStart + (records[start + 6] as number);
   const headersStart = idStart + (records[start + 7] as number);
@@ -191,7 +188,7 @@ export function hasWaitAt(records: Uint8Array, start: number): boolean {
   return ((records[start + 3] as number) & HAS_WAIT) !== 0;
 }
 
-function decodeHeaders(records: Buffer, start: number, end: number): MessageHeaders {
+function decodeHeaders(records: Bytes, start: number, end: number): MessageHeaders {
   const entries: [string, string][] = [];
   for (let position = start; position < end; ) {
     const nameStart = position + FIELD_HEADER_LENGTH;
@@ -203,7 +200,7 @@ function decodeHeaders(records: Buffer, start: number, end: number): MessageHead
 }
 
 /** A copy of a record with other headers of the cluster, and without its wait. The rest stays byte for byte. */
-export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer {
+export function withOwnHeaders(record: Bytes, headers: MessageHeaders): Bytes {
   const valueStart = valueStartOf(record, 0);
   let position = headersStartOf(record, 0);
   const parts = [record.subarray(0, position)];
@@ -216,7 +213,7 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
   }
   const own = encodeRecord({ key: undefined, id: undefined, headers, value: new Uint8Array(0), isPacked: false });
   const { value, isPacked } = decodeRecord(record, 0);
-  const copy = Buffer.concat([...parts, own.subarray(PREFIX_LENGTH), value]);
+  const copy = BYTES.concat([...parts, own.subarray(PREFIX_LENGTH), value]);
   copy.writeUInt32LE(value.length + (isPacked ? PACKED : 0), 0);
   copy.writeUInt16LE(copy.length - value.length - headersStartOf(record, 0), 4);
   return copy;

@@ -3,7 +3,7 @@
  * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a list
  * begin, and their names. `envelope.ts` has the whole format. The bytes come from clients, and can be anything.
  */
-import { fnv1a } from '@aeron/core/portable';
+import { fnv1a } from '@aeron/base/internal';
 
 /** The envelope imports this file, and has the same numbers. A test compares them. */
 const COMMAND_TYPE = 1;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The values that the built-in calls about topics take and return, and the names of topics. */
 
-import { fail } from '@aeron/core/portable';
+import { fail } from '@aeron/base/internal';
 import { matching } from './fields.ts';
 import type { InstanceOrigin } from './work-values.ts';
 

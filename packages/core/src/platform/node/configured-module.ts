@@ -2,7 +2,7 @@
 /** Code of the application that a setting names. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ConfigurationError } from '../../base/aeron-error.ts';
+import { ConfigurationError } from '@aeron/base/internal';
 
 const FILE_PATH = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files port of a simulated process, over the disk of its host. */
-import { toError } from '../../base/aeron-error.ts';
+import { toError } from '@aeron/base/internal';
 import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../ports.ts';
 import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The mapping port of a simulated process. All mappings of a file on a host share its memory. */
-import { AeronError } from '../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../ports.ts';
 import type { Inode } from './inode.ts';

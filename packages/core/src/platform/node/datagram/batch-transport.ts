@@ -3,7 +3,7 @@
  * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each
  * thread has its own. Its memory and its descriptor are released when the thread ends.
  */
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type {
   DatagramOptions,
   DatagramSocket,

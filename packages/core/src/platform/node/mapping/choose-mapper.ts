@@ -4,7 +4,7 @@
  * can select one of them.
  */
 
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';

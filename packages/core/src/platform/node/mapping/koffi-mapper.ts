@@ -7,7 +7,7 @@
  * can't, and in an arena, empty pages take its place until the garbage collector finds that no view is left.
  */
 
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import type { FileAccess } from '../native/file-access.ts';

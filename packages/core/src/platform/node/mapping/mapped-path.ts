@@ -3,7 +3,7 @@
  * Opens, checks, creates and reserves files for both mapping providers, and adds the path to their errors.
  */
 import * as fs from 'node:fs';
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
 import type { MapOptions } from '../../ports.ts';
 import { type FileAccess, openForWriting } from '../native/file-access.ts';

@@ -5,7 +5,7 @@
  */
 
 import { isMainThread } from 'node:worker_threads';
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
 import { loadOptionalModule } from '../native/bind-koffi.ts';

@@ -5,7 +5,7 @@
  */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { AeronError } from '../../../base/aeron-error.ts';
+import { AeronError } from '@aeron/base/internal';
 
 /** Who may read and write new files. Where it is undefined, their directory decides: see `modesFor`. */
 export type FileAccess = 'owner' | 'group' | 'umask';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One timer for the deadlines of many calls. A call that ends in time costs one comparison. */
-import { type Clock, NS_PER_MS, type Scheduler } from '@aeron/core/internal';
+import { type NanoClock, NS_PER_MS, type Scheduler } from './time.ts';
 
 /** Node's timers overflow beyond this. */
 const MAX_DELAY_MS = 0x7fffffff;
 
 interface TimerDependencies {
-  readonly clock: Pick<Clock, 'nanoTime'>;
-  readonly scheduler: Scheduler;
+  readonly clock: NanoClock;
+  readonly scheduler: Pick<Scheduler, 'after' | 'cancel'>;
 }
 
 export class DeadlineTimer {

@@ -2,33 +2,36 @@
 /**
  * Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them.
  */
-import type { MessageBytes, MessageParts } from '@aeron/client';
-import { type PendingCall, PendingCalls } from '@aeron/client/internal';
-import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
-import type { Envelope, RequestLimits } from '@aeron/services/internal';
+import { AeronError, type NanoClock, NS_PER_MS, type PendingCall, PendingCalls, toError } from '@aeron/base/internal';
+import type { Bytes } from '../wire/bytes.ts';
 import { AnswerProgress } from './answer-progress.ts';
-import type { ClusterMessage } from './egress-stream.ts';
+import type { Envelope, RequestLimits } from './call-transport.ts';
 
 /** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
 /** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
 const SUSPECT_AFTER_NS = 7e9;
 
-interface RequestPort {
-  readonly clock: Clock;
-  readonly keyOf: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
-  readonly onError: ErrorHandler;
-  offer(message: MessageBytes | MessageParts, isQuery: boolean): number;
+interface RequestPort<Outgoing, Incoming> {
+  readonly clock: NanoClock;
+  readonly keyOf: ((message: Incoming) => RequestKey | undefined) | undefined;
+  readonly onError: (error: Error) => void;
+  /** @returns a negative number if the message has to wait. */
+  offer(message: Outgoing, isQuery: boolean): number;
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs(): number;
   /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
   obstacle(): string;
+  /** The longest message that the cluster takes, if that is known. */
+  maxLength(): number | undefined;
+  /** The last request by key has ended. */
+  onIdle?(): void;
 }
 
-export class PendingRequests {
+export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** With an envelope, requests by key resolve with what it unpacks. */
   envelope: Envelope | undefined;
-  readonly #port: RequestPort;
+  readonly #port: RequestPort<Outgoing, Incoming>;
   readonly #calls: PendingCalls<PendingRequest>;
   readonly #unsent = new RequestList();
   readonly #sentWithPredicate = new RequestList();
@@ -47,7 +50,7 @@ export class PendingRequests {
   /** Whether a microtask will send. Items that are added until then share a message. */
   #isCollecting = false;
 
-  constructor(port: RequestPort) {
+  constructor(port: RequestPort<Outgoing, Incoming>) {
     this.#port = port;
     this.#calls = new PendingCalls({
       clock: port.clock,
@@ -64,6 +67,9 @@ export class PendingRequests {
       onRemoved: (request) => {
         request.list?.remove(request);
         this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
+        if (this.#keyedCount === 0) {
+          port.onIdle?.();
+        }
       },
     });
   }
@@ -126,7 +132,7 @@ export class PendingRequests {
     return this.send();
   }
 
-  onMessage(message: ClusterMessage): void {
+  onMessage(message: Incoming): void {
     const request = this.#findByKey(message) ?? this.#findByPredicate(message);
     if (request !== undefined) {
       this.#onAnswer(request.key, message);
@@ -201,7 +207,10 @@ export class PendingRequests {
           first.itemLength > 0
             ? this.envelope?.pack(requests.map((each) => each.message as Uint8Array))
             : first.message;
-        if (this.#port.offer(message as MessageBytes | MessageParts, first.isQuery) < 0) {
+        if (this.envelope !== undefined && (message as Uint8Array).length > this.envelope.maxListLength) {
+          this.#checkLength((message as Uint8Array).length);
+        }
+        if (this.#port.offer(message as Outgoing, first.isQuery) < 0) {
           break;
         }
         count += requests.length;
@@ -214,6 +223,16 @@ export class PendingRequests {
     }
     return count;
   };
+
+  /** The leader would close the session, and leave the outcome unknown. */
+  #checkLength(length: number): void {
+    const maxLength = this.#port.maxLength();
+    if (maxLength !== undefined && length > maxLength) {
+      const problem = `the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
+      const reason = 'The limit is an eighth of the term length, which is shorter where shared memory is small';
+      throw new AeronError('INVALID_ARGUMENT', `${problem}. ${reason}`);
+    }
+  }
 
   readonly #onSent = (request: PendingRequest): void => {
     if (typeof request.match === 'function') {
@@ -240,7 +259,7 @@ export class PendingRequests {
     return requests;
   }
 
-  #findByKey(message: ClusterMessage): PendingRequest | undefined {
+  #findByKey(message: Incoming): PendingRequest | undefined {
     if (this.#keyedCount === 0) {
       return undefined;
     }
@@ -254,12 +273,12 @@ export class PendingRequests {
     }
   }
 
-  #findByPredicate(message: ClusterMessage): PendingRequest | undefined {
+  #findByPredicate(message: Incoming): PendingRequest | undefined {
     let request = this.#sentWithPredicate.first;
     while (request !== undefined) {
       const { match, next } = request;
       try {
-        if (typeof match === 'function' && match(message)) {
+        if (typeof match === 'function' && match(message as never)) {
           return request;
         }
       } catch (error) {
@@ -293,7 +312,7 @@ class PendingRequest implements PendingCall {
   readonly message: unknown;
   /** For an item, the upper bound of its packed length. 0 for bytes. */
   readonly itemLength: number;
-  readonly match: RequestKey | ((message: ClusterMessage) => boolean);
+  readonly match: RequestKey | ((message: never) => boolean);
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly outlivesHistory: boolean;

@@ -3,7 +3,7 @@
  * The table of calls that wait for an answer, for requesters and for the clients of archive and cluster. Each call ends
  * exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
  */
-import type { Clock, Scheduler } from '@aeron/core/internal';
+import type { NanoClock, Scheduler } from './time.ts';
 import { DeadlineTimer } from './deadline-timer.ts';
 import { onAbort } from './on-abort.ts';
 
@@ -20,7 +20,7 @@ export interface PendingCall {
 }
 
 export interface PendingCallsOwner<Call> {
-  readonly clock: Pick<Clock, 'nanoTime'>;
+  readonly clock: NanoClock;
   /** With a scheduler, a timer ends overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;
   timeoutError(call: Call): Error;

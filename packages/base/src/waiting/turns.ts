@@ -4,7 +4,7 @@
  * run. Every awaited call therefore passes through here. Once the event loop has been held up for a millisecond, its
  * promise settles in the next turn. The work of the call is not delayed.
  */
-import type { Clock, Scheduler } from '@aeron/core/internal';
+import type { NanoClock, Scheduler } from './time.ts';
 
 /** How long calls and polls may follow each other directly. */
 export const TURN_BUDGET_NS = 1_000_000;
@@ -22,8 +22,8 @@ export function nextStride(stride: number, elapsedNs: number): number {
 }
 
 export class Turns {
-  readonly #clock: Clock;
-  readonly #scheduler: Scheduler;
+  readonly #clock: NanoClock;
+  readonly #scheduler: Pick<Scheduler, 'soon'>;
   /** Resolves in the next turn. While it is defined, the event loop has not turned since `#sinceNs`. */
   #nextTurn: Promise<void> | undefined;
   #sinceNs: number;
@@ -31,7 +31,7 @@ export class Turns {
   #stride = 1;
   #countdown = 1;
 
-  constructor({ clock, scheduler }: { readonly clock: Clock; readonly scheduler: Scheduler }) {
+  constructor({ clock, scheduler }: { readonly clock: NanoClock; readonly scheduler: Pick<Scheduler, 'soon'> }) {
     this.#clock = clock;
     this.#scheduler = scheduler;
     this.#sinceNs = this.#lastReadNs = clock.nanoTime();

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { setMaxListeners } from 'node:events';
+import { nodeModule } from '../values/node-module.ts';
+
+const events = nodeModule<typeof import('node:events')>('node:events');
 
 /**
  * Calls `listener` when the signal fires. Does nothing for a signal that has fired before.
@@ -13,7 +15,7 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   if (signal === undefined) {
     return () => undefined;
   }
-  setMaxListeners(0, signal);
+  events?.setMaxListeners(0, signal);
   signal.addEventListener('abort', listener, { once: true });
   return () => signal.removeEventListener('abort', listener);
 }

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The errors, durations and sizes of all packages. `@aeron/core` exports them too.
+ *
+ * @packageDocumentation
+ */
+export {
+  AeronError,
+  type AeronErrorCode,
+  type AeronErrorOptions,
+  AgentTerminationError,
+  type AgentTerminationOptions,
+  ConfigurationError,
+  ERROR_CODES,
+  type ErrorCategory,
+  isAeronError,
+} from './values/aeron-error.ts';
+export {
+  bytesOf,
+  DURATION_FORMS,
+  type Duration,
+  millisecondsOf,
+  parseDurationMs,
+  parseDurationNs,
+  parseSize,
+  SIZE_FORMS,
+  type Size,
+} from './values/quantities.ts';

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What waiting needs to know of time. */
+
+export const NS_PER_MS = 1_000_000;
+
+export interface NanoClock {
+  /** Monotonic time in ns. */
+  nanoTime(): number;
+}
+
+/** Runs callbacks later, on the event loop or in virtual time. */
+export interface Scheduler {
+  /**
+   * Runs the callback in the next turn of the event loop.
+   *
+   * @param keepAlive whether the process stays alive for it; default true.
+   * @returns a handle for `cancel`.
+   */
+  soon(callback: () => void, keepAlive?: boolean): unknown;
+  /**
+   * Runs the callback after `delayMs`, which is rounded up to whole ms. `keepAlive`: whether the process stays alive
+   * for it.
+   */
+  after(delayMs: number, callback: () => void, keepAlive: boolean): unknown;
+  /** Cancels a callback. A no-op if it has already run. */
+  cancel(handle: unknown): void;
+}

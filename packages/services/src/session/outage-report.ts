@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells a program once that its client has lost the cluster, and once that it is back. See ADR 279. */
+import { AeronError, toError } from '@aeron/base/internal';
+import type { ClientHost } from './call-transport.ts';
+
+/** An election, or a change to another gateway, is over sooner and needs nobody's attention. */
+const REPORT_AFTER_MS = 2000;
+
+/** The client has lost the cluster, or has it again. The two take turns. */
+export type ConnectionChange =
+  | { readonly isConnected: false; readonly cause: Error }
+  | { readonly isConnected: true; readonly outageMs: number };
+
+/** How a program learns of outages. */
+export interface OutageOptions {
+  /**
+   * Called when the client has reached no leader for 2 s, and when it has one again. Without it, the error handler gets
+   * the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints them.
+   */
+  readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
+}
+
+/** A transport may call `onLost` and `onBack` as often as it likes. */
+export class OutageReport {
+  readonly #host: ClientHost;
+  readonly #listener: (change: ConnectionChange) => void;
+  #outage: { readonly sinceMs: number; readonly cancel: () => void; cause: Error; isReported: boolean } | undefined;
+
+  constructor(host: ClientHost, { onConnectionChange }: OutageOptions) {
+    this.#host = host;
+    this.#listener = onConnectionChange ?? ((change) => host.report(warningOf(change)));
+  }
+
+  /** The latest cause is reported, because it tells what is still in the way. */
+  onLost(cause: Error): void {
+    this.#outage ??= {
+      sinceMs: this.#host.nowMs(),
+      cancel: this.#host.after(REPORT_AFTER_MS, () => this.reportNow()),
+      cause,
+      isReported: false,
+    };
+    this.#outage.cause = cause;
+  }
+
+  /** Reports the present outage, unless that is done. */
+  reportNow(): void {
+    if (this.#outage?.isReported === false) {
+      this.#outage.isReported = true;
+      this.#tell({ isConnected: false, cause: this.#outage.cause });
+    }
+  }
+
+  onBack(): void {
+    const outage = this.#outage;
+    this.clear();
+    if (outage?.isReported) {
+      this.#tell({ isConnected: true, outageMs: Math.round(this.#host.nowMs() - outage.sinceMs) });
+    }
+  }
+
+  /** Forgets the present outage. */
+  clear(): void {
+    this.#outage?.cancel();
+    this.#outage = undefined;
+  }
+
+  #tell(change: ConnectionChange): void {
+    try {
+      this.#listener(change);
+    } catch (error) {
+      this.#host.report(toError(error));
+    }
+  }
+}
+
+function warningOf(change: ConnectionChange): AeronError {
+  if (change.isConnected) {
+    return new AeronError('CLUSTER_REACHABLE', `the cluster is back: outageMs=${change.outageMs}`);
+  }
+  const { cause } = change;
+  return new AeronError('CLUSTER_UNREACHABLE', `the client has lost the cluster: ${cause.message}`, { cause });
+}

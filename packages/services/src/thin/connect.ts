@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Connects through a gateway, with neither a media driver nor native code. */
+import { ConfigurationError, type Duration, isAeronError, millisecondsOf } from '@aeron/base/internal';
+import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
+import { NO_RULES } from '../definition/rules.ts';
+import type { Definition } from '../definition/service-definition.ts';
+import type { Shape } from '../definition/shape.ts';
+import { DEFAULT_TIMEOUT_MS } from '../session/calls.ts';
+import { type OutageOptions, OutageReport } from '../session/outage-report.ts';
+import { type TokenSource, tokenProblem } from './gateway-link.ts';
+import { openGatewayTransport } from './gateway-transport.ts';
+import { portableHost } from './portable-host.ts';
+import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
+
+/** A gateway that has answered at the last moment still gets this long for the registration. */
+const MIN_REGISTRATION_MS = 5000;
+
+/** The options of a client that connects through a gateway. */
+export interface UrlConnectOptions extends OutageOptions {
+  /** The URL of a gateway, with `http`, `https`, `ws` or `wss`. The client tries several in their order. */
+  readonly url: string | URL | readonly (string | URL)[];
+  /** Names the caller, if the gateway demands that. Only with a function can the client outlive one token. */
+  readonly token?: TokenSource | undefined;
+  /** The time to keep trying while no gateway answers or the cluster elects a leader; default 30 s. */
+  readonly connectTimeoutMs?: Duration | undefined;
+  /** Ends the wait for the first connection. */
+  readonly signal?: AbortSignal | undefined;
+  /** Gets the errors and warnings for which no call waits. By default they are printed. */
+  readonly errorHandler?: ((error: Error) => void) | undefined;
+}
+
+/** All calls of a client of a topic server, whichever transport it has. */
+export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
+
+/** The type of each option, where `typeof` can check it. */
+const OPTION_TYPES: Record<keyof UrlConnectOptions, string | undefined> = {
+  url: undefined,
+  token: undefined,
+  connectTimeoutMs: undefined,
+  signal: 'object',
+  errorHandler: 'function',
+  onConnectionChange: 'function',
+};
+
+/**
+ * Connects to the topics of a cluster, through a gateway.
+ *
+ *     await using client = await connect({ url: 'https://events.example.com', token });
+ *
+ * @throws ConfigurationError; CallError UNAUTHENTICATED; AeronError TIMEOUT with the cause; the reason of the signal.
+ */
+export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
+/**
+ * Connects to a typed service, through a gateway.
+ *
+ *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ *
+ * @throws as without a service.
+ */
+export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
+export async function connect(first: Definition | UrlConnectOptions, second?: UrlConnectOptions): Promise<unknown> {
+  const rules = (first as Definition | undefined)?.rules;
+  const options = (rules === undefined ? first : second) as UrlConnectOptions;
+  checkOptions(options);
+  const { url, token, signal, connectTimeoutMs = DEFAULT_TIMEOUT_MS, errorHandler = print } = options;
+  const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
+  const open = await webSocketsTo([url].flat().map(socketUrlOf));
+  const host = portableHost(errorHandler);
+  const deadlineMs = host.nowMs() + timeoutMs;
+  const outages = new OutageReport(host, options);
+  const transport = await openGatewayTransport({ open, host, token, timeoutMs, signal, outages });
+  try {
+    const leftMs = Math.max(deadlineMs - host.nowMs(), MIN_REGISTRATION_MS);
+    return await createClient(rules ?? NO_RULES, transport, { signal, timeoutMs: leftMs });
+  } catch (error) {
+    await transport.close();
+    throw error;
+  }
+}
+
+function checkOptions(options: UrlConnectOptions | undefined): void {
+  if (options === undefined || [options?.url ?? []].flat().length === 0) {
+    const advice = 'A client with peers comes from @aeron/topics or @aeron/cluster/typed';
+    throw new ConfigurationError(`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`);
+  }
+  for (const [name, value] of Object.entries(options).filter(([, each]) => each !== undefined)) {
+    if (!Object.hasOwn(OPTION_TYPES, name)) {
+      const known = Object.keys(OPTION_TYPES).join(', ');
+      throw new ConfigurationError(`a client with a URL has no such option: option=${name}. It has ${known}`);
+    }
+    const type = OPTION_TYPES[name as keyof UrlConnectOptions];
+    if (type !== undefined && typeof value !== type) {
+      throw new ConfigurationError(`expected the type ${type}: option=${name} type=${typeof value}`);
+    }
+  }
+  const { token } = options;
+  const problem = token === undefined || typeof token === 'function' ? undefined : tokenProblem(token);
+  if (problem !== undefined) {
+    throw new ConfigurationError(problem);
+  }
+}
+
+function print(error: Error): void {
+  if (isAeronError(error) && error.category === 'WARN') {
+    console.warn(`aeron: ${error.message}`);
+  } else {
+    console.error(error);
+  }
+}

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Carries the requests of a client through a gateway. In each round it sends all that has no answer. See ADR 278. */
+import { AeronError, DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/base/internal';
+import {
+  BATCH_LENGTH,
+  type CallTransport,
+  type ClientHost,
+  type Envelope,
+  historyChangedError,
+  type RequestLimits,
+} from '../session/call-transport.ts';
+import type { OutageReport } from '../session/outage-report.ts';
+import { PendingRequests } from '../session/pending-requests.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
+import { CallError } from '../wire/call-error.ts';
+import { MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
+import { frameOf, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
+import { GatewayLink, type LinkPlan, type Ready, TICK_MS } from './gateway-link.ts';
+
+/** Further requests wait outside of the socket, where they can still fail as `not-applied`. */
+const MAX_BUFFERED_LENGTH = 512 * 1024;
+/** A browser does not tell when its socket has room again. */
+const DRAIN_POLL_MS = 4;
+/** After the event loop was blocked, the answers that have arrived get this long before a call times out. */
+const CATCH_UP_MS = 50;
+
+interface TransportPlan extends LinkPlan {
+  /** How long to try for the first round. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly outages?: OutageReport;
+}
+
+/**
+ * Resolves when a gateway has reached the leader.
+ *
+ * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last obstacle; the reason of the signal.
+ */
+export async function openGatewayTransport(plan: TransportPlan): Promise<CallTransport> {
+  plan.signal?.throwIfAborted();
+  const transport = new GatewayTransport(plan);
+  try {
+    await transport.open(plan);
+    return transport;
+  } catch (error) {
+    await transport.close();
+    throw error;
+  }
+}
+
+class GatewayTransport implements CallTransport {
+  readonly host: ClientHost;
+  readonly isStandby = false;
+  readonly batchLength = BATCH_LENGTH;
+  readonly #link: GatewayLink;
+  readonly #requests: PendingRequests<Uint8Array, { readonly data: Bytes }>;
+  /** Only this timer keeps the process alive, and only while something waits. */
+  readonly #timer: DeadlineTimer;
+  readonly #outages: OutageReport | undefined;
+  readonly #sessionListeners: (() => void)[] = [];
+  /** Defined until the first round. */
+  #opening: { resolve(): void; reject(reason: unknown): void } | undefined;
+  #lastReady: Ready | undefined;
+  #isInRound = false;
+  #hasSession = false;
+  #leaderSeenNs = Number.NEGATIVE_INFINITY;
+  #obstacle: Error | undefined;
+  /** Once it is defined, all requests fail with it. */
+  #endReason: Error | undefined;
+  #nextTickMs: number;
+  #isCatchingUp = false;
+
+  constructor(plan: TransportPlan) {
+    const { host } = plan;
+    const clock = { nanoTime: () => host.nowMs() * NS_PER_MS };
+    const scheduler = { after: host.after.bind(host), cancel: (cancel?: () => void) => cancel?.() };
+    this.host = host;
+    this.#outages = plan.outages;
+    this.#nextTickMs = host.nowMs() + TICK_MS;
+    this.#timer = new DeadlineTimer({ clock, scheduler }, () => this.#onTimer());
+    this.#requests = new PendingRequests({
+      clock,
+      keyOf: undefined,
+      onError: (error) => host.report(error),
+      offer: (message, isQuery) => this.#offer(message, isQuery),
+      leaderSeenNs: () => this.#leaderSeenNs,
+      obstacle: () => (this.#obstacle === undefined ? '' : `; ${this.#obstacle.message}`),
+      maxLength: () => this.maxRequestLength(),
+      onIdle: () => this.#setTimer(),
+    });
+    this.#link = new GatewayLink(plan, {
+      onAnswer: ({ buffer, byteOffset, length }) =>
+        this.#requests.onMessage({ data: BYTES.from(buffer, byteOffset + 1, length - 1) }),
+      onReady: (ready) => this.#onReady(ready),
+      onAway: (cause) => {
+        this.#endRound();
+        this.#onObstacle(cause);
+      },
+      onLost: (cause, code) => this.#onLost(cause, code),
+      onRejected: (problem) => this.#onRejected(problem),
+    });
+  }
+
+  async open({ timeoutMs, signal }: TransportPlan): Promise<void> {
+    const opened = new Promise<void>((resolve, reject) => {
+      this.#opening = { resolve, reject };
+    });
+    const onTimeout = (): void => {
+      const cause = this.#obstacle;
+      const reason = cause?.message ?? `no answer has come from ${this.#link.socket?.url ?? 'it'}`;
+      const text = `timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
+      this.#opening?.reject(new AeronError('TIMEOUT', text, { cause }));
+    };
+    const cancel = Number.isFinite(timeoutMs) ? this.host.after(timeoutMs, onTimeout) : undefined;
+    const removeListener = onAbort(signal, () => this.#opening?.reject(signal?.reason));
+    this.#link.connect();
+    this.#setTimer();
+    await opened.finally(cancel).finally(removeListener);
+  }
+
+  maxRequestLength(): number | undefined {
+    return this.#lastReady && Math.min(this.#lastReady.maxRequestLength, MAX_MESSAGE_LENGTH);
+  }
+
+  historyId(): string | undefined {
+    return this.#lastReady?.historyId ?? undefined;
+  }
+
+  useEnvelope(envelope: Envelope): void {
+    this.#requests.envelope = envelope;
+  }
+
+  request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer> {
+    if (this.#endReason !== undefined) {
+      return Promise.reject(this.#endReason);
+    }
+    const answer = this.#requests.add<Answer>(message, id, limits);
+    this.#setTimer();
+    return answer;
+  }
+
+  hasItem(id: number): boolean {
+    return this.#requests.hasItem(id);
+  }
+
+  onSessionLost(listener: () => void): void {
+    this.#sessionListeners.push(listener);
+  }
+
+  async close(): Promise<void> {
+    this.#requests.send();
+    this.#link.close();
+    this.#outages?.clear();
+    this.#end(new AeronError('CLOSED', 'the client is closed'));
+  }
+
+  #end(reason: Error): void {
+    this.#endReason = reason;
+    this.#timer.clear();
+    this.#requests.failAll(reason);
+  }
+
+  #offer(message: Uint8Array, isQuery: boolean): number {
+    const { socket } = this.#link;
+    if (socket === undefined || !this.#isInRound) {
+      return -1;
+    }
+    if (socket.bufferedLength >= MAX_BUFFERED_LENGTH) {
+      this.#timer.cover((this.host.nowMs() + DRAIN_POLL_MS) * NS_PER_MS, true);
+      return -1;
+    }
+    socket.send(frameOf(isQuery ? QUERY_FRAME : MESSAGE_FRAME, message));
+    return message.length;
+  }
+
+  #setTimer(): void {
+    if (this.#endReason === undefined && !this.#isCatchingUp) {
+      const isAwaited = this.#requests.size > 0 || this.#opening !== undefined;
+      this.#timer.cover(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), isAwaited);
+    }
+  }
+
+  #onTimer(): void {
+    const nowMs = this.host.nowMs();
+    this.#isCatchingUp = !this.#isCatchingUp && nowMs - this.#requests.nextDeadlineNs / NS_PER_MS > CATCH_UP_MS;
+    if (this.#isCatchingUp) {
+      this.#timer.cover((nowMs + CATCH_UP_MS) * NS_PER_MS, true);
+      return;
+    }
+    if (nowMs >= this.#nextTickMs) {
+      this.#nextTickMs = nowMs + TICK_MS;
+      this.#link.tick();
+    }
+    this.#requests.poll();
+    this.#setTimer();
+  }
+
+  #onReady(ready: Ready): void {
+    const lastHistoryId = this.historyId();
+    this.#endRound();
+    if (ready.isNewSession) {
+      this.#endSession(this.#obstacle ?? new AeronError('CLUSTER', 'the gateway has opened another session'), false);
+    }
+    this.#requests.repeat();
+    this.#lastReady = ready;
+    const isRestored = lastHistoryId !== undefined && lastHistoryId !== this.historyId();
+    const restoreError = isRestored ? historyChangedError(this.historyId(), lastHistoryId) : undefined;
+    if (restoreError !== undefined) {
+      this.#requests.onHistoryChanged(restoreError);
+    }
+    this.#link.send({ type: 'begin', round: ready.round });
+    this.#isInRound = true;
+    this.#hasSession = true;
+    this.#obstacle = undefined;
+    this.#opening?.resolve();
+    this.#opening = undefined;
+    this.#requests.send();
+    this.#setTimer();
+    // The code of the user comes last, because it may call or close the client.
+    this.#outages?.onBack();
+    if (restoreError !== undefined) {
+      this.host.report(restoreError);
+    }
+  }
+
+  /** @param isSilent whether the gateway has gone silent. Then no query is suspected of having blocked the leader. */
+  #endRound(isSilent = false): void {
+    if (this.#isInRound) {
+      this.#isInRound = false;
+      this.#leaderSeenNs = isSilent ? Number.NEGATIVE_INFINITY : this.host.nowMs() * NS_PER_MS;
+    }
+  }
+
+  #endSession(cause: Error, isClosedByService: boolean): void {
+    if (this.#hasSession) {
+      this.#hasSession = false;
+      this.#requests.onSessionLost(cause, isClosedByService);
+      this.#sessionListeners.forEach((listener) => void listener());
+    }
+  }
+
+  #onLost(cause: Error, code: string | undefined): void {
+    this.#endRound(code === 'TIMEOUT');
+    this.#endSession(cause, code === 'SESSION_LOST' || code === 'INVALID_MESSAGE');
+    this.#onObstacle(cause);
+    if (code === 'FORBIDDEN') {
+      this.#opening?.reject(new CallError(code, cause.message, { outcome: 'not-applied' }));
+    }
+  }
+
+  #onRejected(problem: string): void {
+    const reason = new AeronError('AUTHENTICATION_REJECTED', problem);
+    this.#end(reason);
+    this.#onLost(reason, undefined);
+    this.#opening?.reject(new CallError('UNAUTHENTICATED', problem, { outcome: 'not-applied' }));
+    this.#outages?.reportNow();
+  }
+
+  #onObstacle(cause: Error): void {
+    this.#obstacle = cause;
+    if (this.#opening === undefined) {
+      this.#outages?.onLost(cause);
+    }
+  }
+}

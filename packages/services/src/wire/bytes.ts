@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Bytes on every platform. Node's Buffer is used where it exists, because its pool and its texts are much faster. */
+
+/** A `Buffer` in Node and Bun. In a browser it is a `Uint8Array` whose `toString()` decodes UTF-8 too. */
+export type Bytes = typeof globalThis extends { Buffer: { isBuffer(value: unknown): value is infer NodeBuffer } }
+  ? NodeBuffer
+  : Uint8Array;
+
+/** The functions of `Buffer` that this package may use. */
+interface BytesFactory {
+  allocUnsafe(length: number): Bytes;
+  byteLength(text: string): number;
+  /** @returns 0 if the bytes are equal. */
+  compare(one: Uint8Array, other: Uint8Array): number;
+  /** @param length the sum of the lengths. */
+  concat(parts: readonly Uint8Array[], length?: number): Bytes;
+  from(copied: string | Uint8Array): Bytes;
+  from(viewed: ArrayBufferLike, offset: number, length: number): Bytes;
+}
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** It has the methods of a Buffer that a client calls. */
+class BrowserBytes extends Uint8Array {
+  override toString(encoding = 'utf8', start?: number, end?: number): string {
+    const bytes = this.subarray(start, end);
+    if (encoding === 'hex') {
+      return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    }
+    if (!/^utf-?8$/i.test(encoding)) {
+      throw new TypeError(`in a browser, bytes have only the encodings utf8 and hex: encoding=${encoding}`);
+    }
+    return decoder.decode(bytes);
+  }
+
+  write(text: string, offset: number): number {
+    return encoder.encodeInto(text, this.subarray(offset)).written;
+  }
+
+  readUIntLE(offset: number, length: number): number {
+    return this.subarray(offset, offset + length).reduceRight((value, byte) => 256 * value + byte, 0);
+  }
+
+  writeUIntLE(value: number, offset: number, length: number): number {
+    for (let i = 0; i < length; i++) {
+      this[offset + i] = value / 256 ** i;
+    }
+    return offset + length;
+  }
+
+  writeUInt16LE(value: number, offset: number): number {
+    return this.writeUIntLE(value, offset, 2);
+  }
+
+  writeUInt32LE(value: number, offset: number): number {
+    return this.writeUIntLE(value, offset, 4);
+  }
+}
+
+export const BROWSER_BYTES: BytesFactory = {
+  allocUnsafe: (length) => new BrowserBytes(length) as Uint8Array as Bytes,
+  byteLength: (text) => encoder.encode(text).length,
+  compare: (one, other) => Number(one.length !== other.length || one.some((byte, index) => byte !== other[index])),
+  concat(parts) {
+    const joined = BROWSER_BYTES.allocUnsafe(parts.reduce((sum, { length }) => sum + length, 0));
+    let offset = 0;
+    for (const part of parts) {
+      joined.set(part, offset);
+      offset += part.length;
+    }
+    return joined;
+  },
+  from(source: string | Uint8Array | ArrayBufferLike, offset?: number, length?: number) {
+    // The constructor copies an array, and views a buffer.
+    const given = typeof source === 'string' ? encoder.encode(source) : source;
+    return new BrowserBytes(given as ArrayBuffer, offset, length) as Uint8Array as Bytes;
+  },
+};
+
+export const BYTES: BytesFactory = globalThis.Buffer ?? BROWSER_BYTES;
+
+/** A view of the same memory. */
+export function bufferOf(bytes: Uint8Array): Bytes {
+  return BYTES.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}
