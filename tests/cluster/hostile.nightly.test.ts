@@ -6,10 +6,10 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, defineService } from '@aeron/cluster/typed';
+import { formatPeer, formatPrivateKey } from '@aeron/codecs/internal';
 import { buildSync } from 'esbuild';
 import * as v from 'valibot';
 import { nodePlatform } from '../../packages/core/src/platform/node/node-platform.ts';
-import { formatPeer, formatPrivateKey } from '../../packages/driver/src/security/key-text.ts';
 import { testKey } from '../../packages/driver/src/testing/security-harness.ts';
 import { Child } from '../support/child.ts';
 import { heldByLogs } from '../support/held-memory.ts';

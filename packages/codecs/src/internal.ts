@@ -24,6 +24,8 @@ export * from './eventlog/event-table.ts';
 export * from './eventlog/find-events.ts';
 export * from './eventlog/logged-messages.ts';
 export * from './index.ts';
+export * from './keys/key-text.ts';
+export * from './keys/key-token.ts';
 export * from './logbuffer/concurrent-append.ts';
 export * from './logbuffer/exclusive-append.ts';
 export * from './logbuffer/frame-descriptor.ts';

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The gateway of a cluster. */
+/**
+ * The options of a member's gateway. `serve` of `@aeron/topics` and of `@aeron/cluster/typed` starts it.
+ *
+ * @packageDocumentation
+ */
 
-export {};
+export type { GatewayOptions, IdentityProvider } from './plan/options.ts';

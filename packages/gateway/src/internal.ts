@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages. */
 
+export type { GatewayOptions } from './plan/options.ts';
+export { type GatewayPlan, planGateway } from './plan/plan.ts';
 export type { Connection, Entrance, Peer } from './relay/ports.ts';

@@ -36,6 +36,7 @@ const MAY_TOUCH_SYSTEM = [
   // These files serve HTTP, so they need Node's network modules and a validator for what arrives.
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
+  /^packages\/gateway\/src\/(plan|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/services\/src\/wire\/encoding\.ts$/,
   /^packages\/cluster\/src\/(typed\/state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,

@@ -3,7 +3,18 @@
 /** The program aeron-key: makes the keys of transport security, and edits the peers file. */
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
-import { KEY_ROLES } from '@aeron/codecs/internal';
+import {
+  decodeKey,
+  describePeer,
+  encodeKey,
+  fingerprintOf,
+  formatPeer,
+  formatPrivateKey,
+  KEY_ROLES,
+  type PeerEntry,
+  parsePeer,
+  parsePeers,
+} from '@aeron/codecs/internal';
 import {
   AeronError,
   ConfigurationError,
@@ -18,17 +29,6 @@ import {
 } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { readPrivateKey } from '../security/key-files.ts';
-import {
-  decodeKey,
-  describePeer,
-  encodeKey,
-  fingerprintOf,
-  formatPeer,
-  formatPrivateKey,
-  type PeerEntry,
-  parsePeer,
-  parsePeers,
-} from '../security/key-text.ts';
 import { KEY_LENGTH } from '../security/noise.ts';
 
 const LOCK_TIMEOUT_MS = 10_000;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for who may talk to the driver, and for what a peer can make it spend. */
+
+import { PRIVATE_KEY_PREFIX } from '@aeron/codecs/internal';
 import {
   boolean,
   choice,
@@ -11,7 +13,6 @@ import {
   size,
   text,
 } from '@aeron/core/internal';
-import { PRIVATE_KEY_PREFIX } from '../security/key-text.ts';
 
 // Settings for transport security. They name files, so that printed settings contain no key.
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets a tool look at the keys of a driver, and try them, without starting it. */
 import type { KeyRole } from '@aeron/codecs/internal';
+import { decodeKey, encodeKey, fingerprintOf } from '@aeron/codecs/internal';
 import type { Platform, SocketAddress } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type Keys, readKeys } from '../security/key-files.ts';
-import { decodeKey, encodeKey, fingerprintOf } from '../security/key-text.ts';
 import { TICK_MS } from '../security/limits.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
 import { SharedKeys } from '../security/shared-keys.ts';

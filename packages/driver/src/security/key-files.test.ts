@@ -2,11 +2,11 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 import { resolveDriverConfig } from '../config/driver-config.ts';
 import { testKey } from '../testing/security-harness.ts';
 import { KeyFileWatch, readKeys } from './key-files.ts';
-import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from './key-text.ts';
 
 const platform = nodePlatform();
 const { files, cryptography } = platform;

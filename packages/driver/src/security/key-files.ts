@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads key file and peers file: at the start, and then in the native-resource agent, which may block. */
+
+import { describePeer, formatPeer, type PeerEntry, parsePeers, parsePrivateKey } from '@aeron/codecs/internal';
 import {
   AeronError,
   ConfigurationError,
@@ -8,7 +10,6 @@ import {
   type Platform,
   toError,
 } from '@aeron/core/internal';
-import { describePeer, formatPeer, type PeerEntry, parsePeers, parsePrivateKey } from './key-text.ts';
 
 /** Room for about 15,000 keys. */
 export const KEY_FILE_LENGTH_MAX = 1024 * 1024;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The keys that one agent works with, and the rules for who may use a channel. */
 import type { Identity, KeyRole } from '@aeron/codecs/internal';
+import { decodeKey, encodeKey, fingerprintOf, type PeerEntry } from '@aeron/codecs/internal';
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
 import type { Keys } from './key-files.ts';
-import { decodeKey, encodeKey, fingerprintOf, type PeerEntry } from './key-text.ts';
 import { OLD_TIMESTAMP_INTERVAL_MS } from './limits.ts';
 import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
 

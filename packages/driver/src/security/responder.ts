@@ -2,9 +2,10 @@
 /**
  * Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer.
  */
+
+import { fingerprintOf } from '@aeron/codecs/internal';
 import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
-import { fingerprintOf } from './key-text.ts';
 import type { OwnKey } from './keyring.ts';
 import { RESPONSES_MAX, SESSIONS_PER_KEY } from './limits.ts';
 import { type Link, type Session, type SessionFacts, socketAddress } from './link.ts';

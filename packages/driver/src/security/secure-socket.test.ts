@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Secure sockets on a simulated network, with an attacker who sees, drops and forges datagrams. */
+
+import { decodeKey } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
-import { decodeKey } from './key-text.ts';
 import { Peer, TIMESTAMPS_KEPT } from './keyring.ts';
 import { HANDSHAKE_BURST, HANDSHAKE_TIMEOUT_MS, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './link.ts';

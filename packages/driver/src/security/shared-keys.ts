@@ -10,8 +10,8 @@
  */
 
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import { formatPeer, parsePeers } from '@aeron/codecs/internal';
 import { KEY_FILE_LENGTH_MAX, type KeyPaths, type Keys } from './key-files.ts';
-import { formatPeer, parsePeers } from './key-text.ts';
 import { bytesOf } from './wire.ts';
 
 const LOCK = 0;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keys and secure sockets for tests. */
 import type { KeyRole } from '@aeron/codecs/internal';
+import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
 import { eachCounter } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
-import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '../security/key-text.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';

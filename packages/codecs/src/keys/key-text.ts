@@ -6,9 +6,9 @@
  *     key file      aeron-private-key:<base64>
  *     peers file    <member|replica|client> <base64 of the public key> <name> [<address> …]      # comment
  */
-import { KEY_ROLES, type KeyRole, parseIpAddress } from '@aeron/codecs/internal';
 import type { Cryptography } from '@aeron/core/internal';
-import { hexOf } from './wire.ts';
+import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
+import { parseIpAddress } from '../protocol/ip-address.ts';
 
 export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
 /** 32 bytes. The last digit has two unused bits, so each key has one text. */
@@ -35,7 +35,7 @@ export function decodeKey(text: string): Uint8Array {
 
 /** Names a public key in messages. */
 export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): string {
-  return hexOf(crypto.sha256(publicKey).subarray(0, 6));
+  return Array.from(crypto.sha256(publicKey).subarray(0, 6), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 export function formatPrivateKey(key: Uint8Array): string {

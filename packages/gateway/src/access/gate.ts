@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The checks and the limits that a WebSocket and an HTTP request have in common. See ADR 283 and ADR 284. */
+import type { IncomingMessage } from 'node:http';
+import { BlockList, isIP } from 'node:net';
+import type { CallError } from '@aeron/services/internal';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { type GatewayPlan, isLoopback } from '../plan/plan.ts';
+import { type OnError, refusal } from './refusal.ts';
+import { OpenRate, Shares } from './shares.ts';
+import { type Line, networkOf, Sockets } from './sockets.ts';
+import { type Bearer, familyOf, type Pass, Tokens } from './tokens.ts';
+
+const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
+
+export class Gate {
+  readonly plan: GatewayPlan;
+  readonly onError: OnError;
+  readonly tokens: Tokens;
+  readonly sockets: Sockets;
+  readonly connections: Shares;
+  readonly buffers = new Shares('bufferLength', GATEWAY_LIMITS.bufferLength);
+  readonly opens: OpenRate;
+  readonly visits = new Set<Visit>();
+  readonly #proxies = new BlockList();
+
+  /** @throws ConfigurationError. */
+  constructor(plan: GatewayPlan, onError: OnError) {
+    this.plan = plan;
+    this.onError = onError;
+    this.tokens = new Tokens(plan, onError);
+    this.sockets = new Sockets(plan.maxConnections);
+    this.connections = new Shares('maxConnections', plan.maxConnections);
+    this.opens = new OpenRate(plan.maxConnections);
+    plan.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
+  }
+
+  onSecond(): void {
+    this.tokens.check();
+    this.sockets.expire(performance.now());
+    this.opens.onSecond();
+  }
+
+  /** @returns why a request must not be served, whatever token it has. */
+  refusalOf({ headers, socket }: IncomingMessage): CallError | undefined {
+    const { needsTokens, origins, proxies, tls } = this.plan;
+    const { host = '', origin, 'sec-fetch-site': site } = headers;
+    const forbidden = (text: string): CallError => refusal('FORBIDDEN', text);
+    if (proxies.length > 0 && tls === undefined && !this.#isProxy(socket.remoteAddress)) {
+      return forbidden(`a gateway without TLS serves only its proxies: address=${socket.remoteAddress}`);
+    }
+    // A web page can point its own name at 127.0.0.1, and is then of the same origin.
+    if (!needsTokens && !isLoopback(host.replace(/:\d+$/, ''))) {
+      return forbidden(`a gateway without tokens answers only to localhost: host=${host}`);
+    }
+    if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
+      return forbidden('a gateway without tokens serves no proxy. Declare it in proxies (--gateway-proxies)');
+    }
+    // A browser sends no origin for an image, a script or a frame.
+    const isAllowed =
+      origin === undefined
+        ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
+        : origins.includes(origin) || origins.includes('*') || origin.replace(/^https?:\/\//, '') === host;
+    return isAllowed
+      ? undefined
+      : forbidden(`this web page may not use the gateway: origin=${origin}. Add it to origins (--gateway-origins)`);
+  }
+
+  /** A proxy adds the address of its client to the end of the list. That decides turns, and never rights. */
+  networkOf({ headers, socket }: IncomingMessage, line: Line): string {
+    const client = headers['x-forwarded-for']?.toString().split(',').at(-1)?.trim() ?? '';
+    return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
+  }
+
+  #isProxy(address = ''): boolean {
+    return this.#proxies.check(address, familyOf(address));
+  }
+}
+
+/** A WebSocket or an HTTP request, with all that it holds of the gateway. */
+export abstract class Visit implements Bearer {
+  readonly address: string;
+  readonly network: string;
+  hasEnded = false;
+  /** Undefined until a token was accepted. */
+  caller: string | undefined;
+  protected readonly gate: Gate;
+  readonly #line: Line;
+  #heldLength = 0;
+
+  constructor(gate: Gate, line: Line, request: IncomingMessage) {
+    this.gate = gate;
+    this.#line = line;
+    this.address = request.socket.remoteAddress ?? '';
+    this.network = gate.networkOf(request, line);
+    line.requests.add(this);
+    gate.visits.add(this);
+  }
+
+  /** Tells the client why it is served no longer. */
+  abstract end(reason: CallError): void;
+
+  /** @throws CallError. */
+  async admit(token: string | undefined): Promise<Pass> {
+    const pass = await this.gate.tokens.admit(this, token);
+    if (this.hasEnded) {
+      throw refusal('UNAVAILABLE', 'the connection has ended');
+    }
+    if (this.caller === undefined) {
+      this.gate.connections.add(pass.caller, 1);
+      this.gate.sockets.use(this.#line);
+      this.caller = pass.caller;
+    }
+    return pass;
+  }
+
+  /** Counts bytes in memory for the caller. @param length negative to give back. @throws CallError LIMIT_REACHED. */
+  hold(length: number): void {
+    if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
+      this.gate.buffers.add(this.caller, length);
+      this.#heldLength += length;
+    }
+  }
+
+  /** Gives all back. Idempotent. */
+  onClose(): void {
+    this.hasEnded = true;
+    this.hold(-this.#heldLength);
+    this.gate.tokens.release(this);
+    this.gate.visits.delete(this);
+    if (this.#line.requests.delete(this) && this.caller !== undefined) {
+      this.gate.connections.add(this.caller, -1);
+      this.gate.sockets.release(this.#line);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The errors that the gateway itself answers with. */
+import { AeronError } from '@aeron/base/internal';
+import { CallError, type CallErrorCode } from '@aeron/services/internal';
+
+export type OnError = (error: Error) => void;
+
+export function refusal(code: CallErrorCode, text: string): CallError {
+  return new CallError(code, text, { outcome: 'not-applied' });
+}
+
+export function warning(text: string): Error {
+  return new AeronError('CLUSTER', text, { category: 'WARN' });
+}
+
+/** Any other error is a fault of the gateway. The operator gets its text, and the client does not. */
+export function asCallError(thrown: unknown, onError: OnError): CallError {
+  if (thrown instanceof CallError) {
+    return thrown;
+  }
+  onError(thrown instanceof Error ? thrown : new Error(String(thrown)));
+  return new CallError('UNAVAILABLE', 'the gateway has failed. Its log has the cause', { outcome: 'unknown' });
+}
+
+/** The message without the code and the outcome, which travel in fields of their own. */
+export function textOf({ message }: CallError): string {
+  return message.replace(/: code=\S+ outcome=\S+$/, '');
+}

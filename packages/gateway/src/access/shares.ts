@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How callers share the connections and the memory of a gateway. These are pure rules. See ADR 284. */
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { refusal } from './refusal.ts';
+
+/** A caller may hold three times what it leaves free: three quarters alone, and the next as much of the rest. */
+const HELD_PER_FREE = 3;
+
+export class Shares {
+  readonly #name: string;
+  readonly #limit: number;
+  readonly #held = new Map<string, number>();
+  #total = 0;
+
+  constructor(name: string, limit: number) {
+    this.#name = name;
+    this.#limit = limit;
+  }
+
+  /** @param amount negative to give back. @throws CallError LIMIT_REACHED, and has then added nothing. */
+  add(caller: string, amount: number): void {
+    const held = (this.#held.get(caller) ?? 0) + amount;
+    if (amount > 0 && held > HELD_PER_FREE * (this.#limit - this.#total - amount)) {
+      const facts = `caller=${caller} held=${held - amount} ${this.#name}=${this.#limit}`;
+      throw refusal('LIMIT_REACHED', `the caller has used up its share of this gateway: ${facts}`);
+    }
+    this.#total += amount;
+    if (held === 0) {
+      this.#held.delete(caller);
+    } else {
+      this.#held.set(caller, held);
+    }
+  }
+}
+
+/** Bounds how fast each caller opens sessions and renews tokens. */
+export class OpenRate {
+  readonly #burstCount: number;
+  readonly #counts = new Map<string, number>();
+
+  constructor(burstCount: number) {
+    this.#burstCount = burstCount;
+  }
+
+  /** @throws CallError LIMIT_REACHED. */
+  count(caller: string): void {
+    const count = (this.#counts.get(caller) ?? 0) + 1;
+    if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {
+      const facts = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
+      throw refusal('LIMIT_REACHED', `the caller connects too often: ${facts}. Keep a client open for many calls`);
+    }
+    this.#counts.set(caller, count);
+  }
+
+  onSecond(): void {
+    for (const [caller, count] of this.#counts) {
+      if (count > GATEWAY_LIMITS.opensPerSecond) {
+        this.#counts.set(caller, count - GATEWAY_LIMITS.opensPerSecond);
+      } else {
+        this.#counts.delete(caller);
+      }
+    }
+  }
+}

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says which caller a token names, and ends what a token has opened when it expires or is revoked. See ADR 283. */
+import { createPublicKey, type KeyObject } from 'node:crypto';
+import { BlockList, isIPv6 } from 'node:net';
+import { decodeKey, KEY_TOKEN_TYPE, type PeerEntry, parsePeers, verifyingKeyOf } from '@aeron/codecs/internal';
+import { CallError, isName, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
+import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
+import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
+import { type ProviderKeys, providerKeys } from './provider-keys.ts';
+import { asCallError, type OnError, refusal, warning } from './refusal.ts';
+import { Watched } from './watched.ts';
+
+/** The name of a key has no colon. */
+const USER_PREFIX = 'user:';
+/** None of these has a shared secret, for which a public key could be mistaken. */
+const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
+/** The clock of an issuer may be ahead. This is for `nbf` alone: the expiry is exact. */
+const CLOCK_TOLERANCE_S = 60;
+const MAX_CACHED_COUNT = 1024;
+
+/** A token whose signature is valid. */
+export interface Pass {
+  readonly token: string;
+  readonly caller: string;
+  /** In ms since 1970. */
+  readonly expiresMs: number;
+  readonly id?: string | undefined;
+  /** The public key in the peers file. Undefined for a token of the identity provider. */
+  readonly key?: string | undefined;
+}
+
+/** A WebSocket, or an HTTP request. */
+export interface Bearer {
+  /** The other end of the socket. */
+  readonly address: string;
+  /** Whose turn the check of a signature takes. */
+  readonly network: string;
+  readonly hasEnded: boolean;
+  end(reason: CallError): void;
+}
+
+const ANYBODY: Pass = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
+
+const unauthenticated = (text: string): CallError => refusal('UNAUTHENTICATED', text);
+export const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
+
+export class Tokens {
+  readonly #plan: GatewayPlan;
+  readonly #onError: OnError;
+  readonly #peers: Watched<Map<string, PeerEntry & { verifyingKey?: KeyObject }>> | undefined;
+  readonly #revoked: Watched<Set<string>> | undefined;
+  readonly #providerKeys: ProviderKeys | undefined;
+  readonly #bearers = new Map<Bearer, Pass>();
+  /** The last check of each network. A flood of false tokens waits behind itself, and takes one thread of the pool. */
+  readonly #turns = new Map<string, Promise<unknown>>();
+  /** A new map replaces it when keys change. */
+  #cache = new Map<string, Pass>();
+
+  /** @throws ConfigurationError. */
+  constructor(plan: GatewayPlan, onError: OnError) {
+    const { peersFile, revokedFile, provider } = plan;
+    const peersOf = (text: string) => {
+      const { peers, problems } = parsePeers(text);
+      if (problems.length > 0) {
+        onError(warning(`the gateway does not trust some keys: file=${peersFile}: ${problems.slice(0, 5).join('; ')}`));
+      }
+      return new Map(peers.map((entry) => [entry.key, entry]));
+    };
+    const linesOf = (text: string) => new Set(text.split('\n').flatMap((line) => line.trim() || []));
+    this.#plan = plan;
+    this.#onError = onError;
+    this.#peers = peersFile === undefined ? undefined : new Watched([peersFile], peersOf);
+    this.#revoked = revokedFile === undefined ? undefined : new Watched([revokedFile], linesOf);
+    this.#providerKeys = provider && providerKeys(provider.jwks, onError);
+  }
+
+  /**
+   * Checks a token, and watches it until `release`. A further token of the bearer replaces it.
+   *
+   * @throws CallError UNAUTHENTICATED or UNAVAILABLE.
+   */
+  async admit(bearer: Bearer, token: string | undefined): Promise<Pass> {
+    if (!this.#plan.needsTokens) {
+      return ANYBODY;
+    }
+    if (this.#peers === undefined && this.#providerKeys === undefined) {
+      throw unauthenticated(`the cluster authenticates its clients, but nobody can issue tokens. ${TOKEN_ADVICE}`);
+    }
+    if (!token || token.length > MAX_TOKEN_LENGTH) {
+      const advice = 'Get one with `aeron-key token`, or from the identity provider';
+      throw unauthenticated(`the gateway needs a token of at most ${MAX_TOKEN_LENGTH} characters. ${advice}`);
+    }
+    const pass = this.#cache.get(token) ?? (await this.#inTurn(bearer, token));
+    const { caller } = this.#bearers.get(bearer) ?? pass;
+    const problem = caller === pass.caller ? this.#problemOf(pass, bearer) : 'the new token names another caller';
+    if (problem !== undefined) {
+      throw unauthenticated(`${problem}: caller=${pass.caller}`);
+    }
+    if (!bearer.hasEnded) {
+      this.#bearers.set(bearer, pass);
+    }
+    return pass;
+  }
+
+  release(bearer: Bearer): void {
+    this.#bearers.delete(bearer);
+  }
+
+  /** Call it every second. */
+  check(): void {
+    this.#revoked?.check(this.#onError);
+    const hasNewProviderKeys = this.#providerKeys?.check();
+    if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
+      this.#cache = new Map();
+    }
+    for (const [bearer, pass] of this.#bearers) {
+      const problem = this.#problemOf(pass, bearer);
+      if (problem !== undefined) {
+        bearer.end(unauthenticated(`${problem}: caller=${pass.caller}`));
+      } else if (hasNewProviderKeys && pass.key === undefined) {
+        this.#inTurn(bearer, pass.token, 'the gateway').catch((error) => {
+          if (this.#bearers.get(bearer)?.token === pass.token) {
+            bearer.end(asCallError(error, this.#onError));
+          }
+        });
+      }
+    }
+  }
+
+  /** All that can change after the signature was checked. */
+  #problemOf({ caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
+    if (Date.now() >= expiresMs) {
+      return 'the token has expired';
+    }
+    if (this.#revoked?.value.has(caller) || this.#revoked?.value.has(id)) {
+      return 'the token or its caller is revoked';
+    }
+    if (key === undefined) {
+      return undefined;
+    }
+    const entry = this.#peers?.value.get(key);
+    if (entry?.name !== caller) {
+      return 'the key of the token is revoked';
+    }
+    if (entry.role !== 'client' || caller === 'member') {
+      return 'only a key with the role client can issue tokens, and its name must not be "member"';
+    }
+    return entry.addresses.length === 0 || isAmong(entry.addresses, address)
+      ? undefined
+      : `the peers file does not list the key of the token for ${address}`;
+  }
+
+  #inTurn(bearer: Bearer, token: string, network = bearer.network): Promise<Pass> {
+    const verify = async (): Promise<Pass> => {
+      while (!bearer.hasEnded) {
+        const cache = this.#cache;
+        const pass = cache.get(token) ?? (await this.#verify(token));
+        // Otherwise its key may have been removed meanwhile.
+        if (cache === this.#cache) {
+          if (cache.size >= MAX_CACHED_COUNT) {
+            cache.clear();
+          }
+          cache.set(token, pass);
+          return pass;
+        }
+      }
+      throw refusal('ABORTED', 'the connection has ended');
+    };
+    const turn: Promise<Pass> = (this.#turns.get(network) ?? Promise.resolve())
+      .then(verify, verify)
+      .finally(() => this.#turns.get(network) === turn && this.#turns.delete(network));
+    this.#turns.set(network, turn);
+    return turn;
+  }
+
+  async #verify(token: string): Promise<Pass> {
+    try {
+      const { typ, kid } = decodeProtectedHeader(token);
+      return await (typ === KEY_TOKEN_TYPE ? this.#verifyByKey(token, kid ?? '') : this.#verifyByProvider(token));
+    } catch (error) {
+      if (error instanceof CallError) {
+        throw error;
+      }
+      const hasExpired = (error as { code?: string }).code === 'ERR_JWT_EXPIRED';
+      throw unauthenticated(
+        `the token ${hasExpired ? 'has expired' : `is invalid: ${messageOf(error).slice(0, 200)}`}`,
+      );
+    }
+  }
+
+  /** The peers file names the caller, so nothing that the holder of a key signs can make it another. */
+  async #verifyByKey(token: string, key: string): Promise<Pass> {
+    const entry = this.#peers?.value.get(key);
+    if (entry === undefined) {
+      throw unauthenticated('the key of the token is revoked, or was never in the peers file of the gateway');
+    }
+    entry.verifyingKey ??= createPublicKey({
+      format: 'jwk',
+      key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(verifyingKeyOf(decodeKey(key))).toString('base64url') },
+    });
+    const { payload } = await jwtVerify(token, entry.verifyingKey, { algorithms: ['EdDSA'] });
+    return { ...passOf(token, entry.name, payload), key };
+  }
+
+  async #verifyByProvider(token: string): Promise<Pass> {
+    if (this.#plan.provider === undefined || this.#providerKeys === undefined) {
+      throw unauthenticated('the token is not from `aeron-key token`, and the gateway has no identity provider');
+    }
+    const { issuer, audience, claim = 'sub' } = this.#plan.provider;
+    const expected = { issuer, audience, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
+    const { payload } = await jwtVerify(token, this.#providerKeys.find, expected);
+    const name = payload[claim];
+    // A name must fit a line of the file of revocations, and of a log.
+    if (typeof name !== 'string' || !isName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
+      throw unauthenticated(`the token has no usable name: claim=${claim}`);
+    }
+    if (claim === 'email' && String(payload['email_verified']) === 'false') {
+      throw unauthenticated('the identity provider has not verified the address in the token: claim=email');
+    }
+    return passOf(token, USER_PREFIX + name, payload);
+  }
+}
+
+function passOf(token: string, caller: string, { exp, jti }: JWTPayload): Pass {
+  const expiresMs = Math.floor(1000 * (exp ?? Number.NaN));
+  if (!Number.isSafeInteger(expiresMs)) {
+    throw unauthenticated(`a token must expire: exp=${exp}`);
+  }
+  return { token, caller, expiresMs, id: jti === undefined ? undefined : String(jti) };
+}
+
+function isAmong(addresses: readonly string[], address: string): boolean {
+  const list = new BlockList();
+  for (const each of addresses) {
+    list.addAddress(each, familyOf(each));
+  }
+  return list.check(address, familyOf(address));
+}

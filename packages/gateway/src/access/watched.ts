@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Keys, certificates and revocations change while a gateway runs. */
+import { readFileSync, statSync } from 'node:fs';
+import { ConfigurationError } from '@aeron/base/internal';
+import { messageOf } from '@aeron/services/internal';
+import { type OnError, warning } from './refusal.ts';
+
+const MAX_FILE_LENGTH = 4 * 1024 ** 2;
+
+/** What some files say. It compares their texts, because mounted secrets change without a usable event or time. */
+export class Watched<Value> {
+  value: Value;
+  readonly #paths: readonly string[];
+  readonly #parse: (...texts: string[]) => Value;
+  #text: string;
+  #problem: string | undefined;
+
+  /** @throws ConfigurationError. */
+  constructor(paths: readonly string[], parse: (...texts: string[]) => Value) {
+    this.#paths = paths;
+    this.#parse = parse;
+    try {
+      const texts = paths.map(readText);
+      this.#text = texts.join();
+      this.value = parse(...texts);
+    } catch (cause) {
+      throw new ConfigurationError(this.#describe(cause), { cause });
+    }
+  }
+
+  /** Reports a problem once, when it appears. @returns whether the value has changed. */
+  check(onError: OnError): boolean {
+    try {
+      const texts = this.#paths.map(readText);
+      const text = texts.join();
+      // A text that differs at once was read in the middle of a change.
+      const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
+      if (hasChanged) {
+        this.value = this.#parse(...texts);
+        this.#text = text;
+      }
+      this.#problem = undefined;
+      return hasChanged;
+    } catch (cause) {
+      const problem = this.#describe(cause);
+      if (problem !== this.#problem) {
+        onError(warning(`${problem}. It goes on with what it has read before`));
+      }
+      this.#problem = problem;
+      return false;
+    }
+  }
+
+  #describe(cause: unknown): string {
+    return `the gateway can't use a file: file=${this.#paths.join()}: ${messageOf(cause)}`;
+  }
+}
+
+function readText(path: string): string {
+  const facts = statSync(path);
+  if (!facts.isFile() || facts.size > MAX_FILE_LENGTH) {
+    throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
+  }
+  if (facts.mode & 0o002 && process.platform !== 'win32') {
+    throw new Error('all users can change it. Run chmod o-w on it');
+  }
+  return readFileSync(path, 'utf8');
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The status and the body with which HTTP tells an error. */
+import { CallError, type CallErrorCode } from '@aeron/services/internal';
+import { textOf } from '../access/refusal.ts';
+import { toJson } from './json.ts';
+
+/** For the errors that a service declares. */
+export const DECLARED_STATUS = 422;
+
+export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
+  INVALID_INPUT: 400,
+  INVALID_MESSAGE: 400,
+  UNAUTHENTICATED: 401,
+  FORBIDDEN: 403,
+  READ_ONLY: 403,
+  UNKNOWN_CALL: 404,
+  UNKNOWN_TOPIC: 404,
+  UNKNOWN_CONSUMER: 404,
+  NOT_UNIQUE: 409,
+  NOT_READY: 409,
+  FENCED: 409,
+  OUT_OF_ORDER: 409,
+  HISTORY_CHANGED: 409,
+  MESSAGES_GONE: 410,
+  KEY_REUSED: 422,
+  INVALID_VALUE: 422,
+  LIMIT_REACHED: 429,
+  HANDLER_FAILED: 500,
+  MESSAGES_DAMAGED: 500,
+  SESSION_LOST: 502,
+  UNAVAILABLE: 503,
+  NOT_STARTED: 503,
+  CALLER_FORGOTTEN: 503,
+  BEING_REPAIRED: 503,
+  TOO_OLD: 503,
+  NOT_STANDBY: 503,
+  ABORTED: 503,
+  CLOSED: 503,
+  TIMEOUT: 504,
+  DISK_FULL: 507,
+};
+
+/** A mistake for which HTTP has a more exact status than our code has. */
+export class RequestError extends CallError {
+  readonly status: number;
+
+  constructor(status: 405 | 413 | 415, text: string) {
+    super('INVALID_INPUT', text, { outcome: 'not-applied' });
+    this.status = status;
+  }
+}
+
+export function statusOf(error: CallError): number {
+  if (error instanceof RequestError) {
+    return error.status;
+  }
+  return Object.hasOwn(STATUSES, error.code) ? STATUSES[error.code as CallErrorCode] : DECLARED_STATUS;
+}
+
+export function errorBodyOf(error: CallError): string {
+  const { code, outcome, data } = error;
+  return JSON.stringify({ code, outcome, message: textOf(error), data: toJson(data) });
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The one TCP port of a gateway. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
+import { ConfigurationError } from '@aeron/base/internal';
+import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/services/internal';
+import { WebSocketServer } from 'ws';
+import { Gate } from '../access/gate.ts';
+import { type OnError, refusal, warning } from '../access/refusal.ts';
+import { Watched } from '../access/watched.ts';
+import { errorBodyOf, statusOf } from '../http/errors.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import type { GatewayPlan } from '../plan/plan.ts';
+import type { Entrance } from '../relay/ports.ts';
+import { WebSocketPeer } from './web-socket.ts';
+
+const CHECK_INTERVAL_MS = 1000;
+const WARNING_INTERVAL_MS = 60_000;
+/** The time for clients to read that the gateway is ending. */
+const CLOSE_MS = 500;
+/** After a restart, all clients come at once. */
+const BACKLOG = 4096;
+const PROCESS_LIMITS = '/proc/self/limits';
+
+const SERVER_OPTIONS = {
+  headersTimeout: GATEWAY_LIMITS.arrivalMs,
+  requestTimeout: GATEWAY_LIMITS.arrivalMs + GATEWAY_LIMITS.drainMs,
+  keepAliveTimeout: GATEWAY_LIMITS.idleMs,
+  connectionsCheckingInterval: CHECK_INTERVAL_MS,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 15_000,
+};
+
+const WEB_SOCKET_OPTIONS = {
+  noServer: true,
+  clientTracking: false,
+  perMessageDeflate: false,
+  autoPong: false,
+  maxPayload: MAX_FRAME_LENGTH,
+  // Each piece costs far more memory than its bytes.
+  maxFragments: 256,
+  maxBufferedChunks: 2048,
+  handleProtocols: () => GATEWAY_PROTOCOL,
+};
+
+/** Serves WebSocket and HTTP. @throws ConfigurationError if a file or the address can't be used. */
+export async function listen(
+  plan: GatewayPlan,
+  entrance: Entrance,
+  onError: OnError,
+): Promise<{ url: string; close(): Promise<void> }> {
+  const maxConnections = Math.min(plan.maxConnections, Math.floor(descriptorLimit() / 2));
+  const gate = new Gate({ ...plan, maxConnections }, onError);
+  const { server, renewCertificate } = serverOf(plan, onError);
+  const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
+  let warnedMs = Number.NEGATIVE_INFINITY;
+  server.on('connection', (socket: Socket) => {
+    if (!gate.sockets.add(socket) && performance.now() > warnedMs + WARNING_INTERVAL_MS) {
+      warnedMs = performance.now();
+      const facts = `maxConnections=${maxConnections} address=${socket.remoteAddress}`;
+      onError(warning(`the gateway is full, and ends connections that no caller uses: ${facts}`));
+    }
+  });
+  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
+    const line = gate.sockets.find(socket);
+    const refused = gate.refusalOf(request) ?? protocolRefusalOf(request);
+    if (line === undefined || line.requests.size > 0) {
+      socket.destroy();
+    } else if (refused !== undefined) {
+      refuseUpgrade(socket, refused);
+    } else {
+      webSockets.handleUpgrade(request, socket, head, (made) => new WebSocketPeer(gate, line, request, made, entrance));
+    }
+  });
+  const port = await bind(server, plan, onError);
+  server.on('error', onError);
+  const timer = setInterval(() => {
+    gate.onSecond();
+    renewCertificate();
+  }, CHECK_INTERVAL_MS);
+  const host = ['0.0.0.0', '[::]'].includes(plan.host) ? 'localhost' : plan.host;
+  return {
+    url: `${plan.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
+    async close() {
+      clearInterval(timer);
+      const closed = new Promise((resolve) => server.close(resolve));
+      const reason = refusal('UNAVAILABLE', 'the gateway is ending');
+      gate.visits.forEach((visit) => void visit.end(reason));
+      gate.sockets.expire(Number.POSITIVE_INFINITY);
+      const overdue = setTimeout(() => gate.sockets.close(), CLOSE_MS);
+      await closed;
+      clearTimeout(overdue);
+    },
+  };
+}
+
+function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; renewCertificate(): void } {
+  if (tls === undefined) {
+    return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
+  }
+  const files = new Watched([tls.certFile, tls.keyFile], (cert, key) => {
+    // A renewal writes one file after the other.
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
+      throw new Error('the key is not that of the certificate');
+    }
+    createSecureContext({ cert, key });
+    return { cert, key };
+  });
+  const server = createSecureServer({ ...SERVER_OPTIONS, ...files.value });
+  return { server, renewCertificate: () => files.check(onError) && server.setSecureContext(files.value) };
+}
+
+/** @returns the port. */
+async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promise<number> {
+  const { host, port, isDefaultPort } = plan;
+  try {
+    const address = host.toLowerCase() === 'localhost' ? '127.0.0.1' : host.replace(/^\[|\]$/g, '');
+    await once(server.listen({ host: address, port, backlog: BACKLOG }), 'listening');
+    return (server.address() as AddressInfo).port;
+  } catch (cause) {
+    const problem = `the gateway can't listen: address=${host}:${port}: ${messageOf(cause)}`;
+    if (!isDefaultPort) {
+      throw new ConfigurationError(problem, { cause });
+    }
+    const freePort = await bind(server, { ...plan, port: 0, isDefaultPort: false }, onError);
+    onError(warning(`${problem}. It listens at ${host}:${freePort} instead. Give it an address of its own`));
+    return freePort;
+  }
+}
+
+/** The member needs descriptors for its files, and fails without them. Only Linux tells the limit cheaply. */
+function descriptorLimit(): number {
+  const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';
+  const assumed = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;
+  return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? assumed);
+}
+
+function protocolRefusalOf({ headers }: IncomingMessage): CallError | undefined {
+  const offered = headers['sec-websocket-protocol'] ?? '';
+  return offered.split(',').some((name) => name.trim() === GATEWAY_PROTOCOL)
+    ? undefined
+    : refusal('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`);
+}
+
+function refuseUpgrade(socket: Socket, error: CallError): void {
+  const status = statusOf(error);
+  const body = errorBodyOf(error);
+  const headers = `connection: close\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}`;
+  const destroy = (): unknown => socket.destroy();
+  socket.on('error', destroy).end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n${body}`, destroy);
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The WebSocket of a thin client. This file checks its tokens and bounds its frames. The relay does the rest. */
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import {
+  type CallError,
+  decodeControlFrame,
+  encodeControlFrame,
+  MAX_FRAME_LENGTH,
+  MAX_TOKEN_LENGTH,
+} from '@aeron/services/internal';
+import type { WebSocket } from 'ws';
+import { type Gate, Visit } from '../access/gate.ts';
+import { asCallError, refusal, textOf } from '../access/refusal.ts';
+import type { Line } from '../access/sockets.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import type { Connection, Entrance, Peer } from '../relay/ports.ts';
+
+const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
+/** All that a client may send before its token is accepted. */
+const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
+/** The time for a client to read why it was refused. */
+const LINGER_MS = 1000;
+const NORMAL_CLOSURE = 1000;
+
+/** A client's frame has a mask, and a longer header for a longer payload. */
+const wireLengthOf = ({ length }: Uint8Array): number => length + (length < 126 ? 6 : length < 65_536 ? 8 : 14);
+const uncork = (socket: Socket): void => socket.uncork();
+
+export class WebSocketPeer extends Visit implements Peer {
+  readonly #webSocket: WebSocket;
+  readonly #socket: Socket;
+  readonly #entrance: Entrance;
+  #connection: Connection | undefined;
+  /** From an `open` until its answer has left. So a client that does not read can't pile up answers. */
+  #openCount = 0;
+  #opening: Promise<void> | undefined;
+  #strangerLength = 0;
+  /** The bytes of the frame that is arriving. */
+  #partLength = 0;
+  /** The bytes of the frames that the present chunk has completed, and whether a message is among them. */
+  #completedLength = 0;
+  #hasMessage = false;
+
+  constructor(gate: Gate, line: Line, request: IncomingMessage, webSocket: WebSocket, entrance: Entrance) {
+    super(gate, line, request);
+    this.#webSocket = webSocket;
+    this.#socket = request.socket;
+    this.#entrance = entrance;
+    webSocket.on('message', (frame: Buffer, isBinary) => this.#onMessage(frame, isBinary));
+    webSocket.on('ping', (data) => this.#onPing(data));
+    webSocket.on('pong', (data) => {
+      this.#completedLength += wireLengthOf(data);
+    });
+    // The client has broken the protocol, and the library has told it how.
+    webSocket.on('error', () => this.close());
+    this.#socket.on('data', (chunk: Buffer) => this.#afterChunk(chunk.length));
+  }
+
+  get bufferedLength(): number {
+    return this.#webSocket.bufferedAmount;
+  }
+
+  send(frame: Uint8Array): void {
+    // The frames of one turn share a system call.
+    if (this.#socket.writableCorked === 0) {
+      this.#socket.cork();
+      process.nextTick(uncork, this.#socket);
+    }
+    this.#webSocket.send(frame);
+  }
+
+  pause(): void {
+    this.#webSocket.pause();
+  }
+
+  resume(): void {
+    this.#webSocket.resume();
+  }
+
+  close(): void {
+    if (!this.hasEnded) {
+      this.hasEnded = true;
+      this.#webSocket.resume();
+      this.#webSocket.close(NORMAL_CLOSURE);
+      const timer = setTimeout(() => this.#socket.destroy(), LINGER_MS);
+      this.#socket.once('close', () => clearTimeout(timer));
+    }
+  }
+
+  end(reason: CallError): void {
+    if (!this.hasEnded) {
+      this.#connection?.close();
+      this.send(encodeControlFrame({ type: 'refused', code: reason.code, message: textOf(reason) }));
+      this.close();
+    }
+  }
+
+  override onClose(): void {
+    super.onClose();
+    this.#connection?.close();
+  }
+
+  #onMessage(frame: Buffer, isBinary: boolean): void {
+    this.#completedLength += wireLengthOf(frame);
+    this.#hasMessage = true;
+    if (this.hasEnded) {
+      return;
+    }
+    try {
+      if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
+        this.#onOpen(frame, isBinary);
+      } else {
+        // Before the token is accepted no round has begun, so there is nothing to keep.
+        this.#connection?.onFrame(frame);
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #onOpen(frame: Buffer, isBinary: boolean): void {
+    const open = isBinary ? decodeControlFrame(frame) : undefined;
+    if (open?.type !== 'open') {
+      throw refusal('INVALID_MESSAGE', `expected binary frames, and a valid "open" first: kind=${frame[0]}`);
+    }
+    if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
+      throw refusal('LIMIT_REACHED', `too many tokens wait for their answers: count=${this.#openCount}`);
+    }
+    this.#opening = Promise.resolve(this.#opening)
+      .then(() => this.#open(open.token ?? undefined))
+      .catch((error) => this.#fail(error));
+  }
+
+  async #open(token: string | undefined): Promise<void> {
+    const { caller, expiresMs } = await this.admit(token);
+    this.gate.opens.count(caller);
+    const expiresInMs = Number.isFinite(expiresMs) ? Math.max(0, expiresMs - Date.now()) : null;
+    this.#webSocket.send(encodeControlFrame({ type: 'accepted', caller, expiresInMs }), () => this.#openCount--);
+    this.#connection ??= this.#entrance.accept(caller, this);
+  }
+
+  /** A client that does not read must not pile up pongs. What waits for it is a sign of life too. */
+  #onPing(data: Buffer): void {
+    this.#completedLength += wireLengthOf(data);
+    if (this.bufferedLength === 0) {
+      this.#webSocket.pong(data);
+    }
+  }
+
+  /** The library bounds one frame. This bounds the incomplete frames of all connections of a caller. */
+  #afterChunk(length: number): void {
+    const leftLength = Math.max(0, this.#partLength + length - this.#completedLength);
+    // The headers of fragments are not known here, and must not add up over many messages.
+    const partLength = this.#hasMessage ? Math.min(leftLength, length) : leftLength;
+    this.#completedLength = 0;
+    this.#hasMessage = false;
+    if (this.#connection === undefined || this.hasEnded) {
+      this.#strangerLength += length;
+      if (this.#strangerLength > MAX_STRANGER_LENGTH) {
+        this.end(refusal('INVALID_MESSAGE', `too much has come before a token: length=${this.#strangerLength}`));
+        this.#webSocket.pause();
+      }
+      return;
+    }
+    try {
+      if (partLength > 2 * MAX_FRAME_LENGTH) {
+        throw refusal('INVALID_MESSAGE', `the fragments of a frame are too long: length=${partLength}`);
+      }
+      this.hold(partLength - this.#partLength);
+      this.#partLength = partLength;
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.end(asCallError(error, this.gate.onError));
+  }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
+import { isIP } from 'node:net';
+import { ConfigurationError } from '@aeron/base/internal';
+import type { Rules } from '@aeron/services/internal';
+import { GATEWAY_LIMITS } from './limits.ts';
+import type { GatewayOptions, IdentityProvider } from './options.ts';
+import { outlineService, type ServiceOutline } from './service-outline.ts';
+
+const MAX_PORT = 65_535;
+
+export interface MemberFacts {
+  readonly defaultPort: number;
+  readonly securityKeyFile?: string | undefined;
+  readonly securityPeersFile?: string | undefined;
+  readonly hasAuthenticator: boolean;
+  readonly rules: Rules;
+}
+
+/** Plain data. */
+export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 'provider' | 'revokedFile'> {
+  /** As in a URL, so an IPv6 address has brackets. */
+  readonly host: string;
+  readonly port: number;
+  /** A port that nobody has chosen must not keep a member from starting. */
+  readonly isDefaultPort: boolean;
+  readonly needsTokens: boolean;
+  readonly proxies: readonly Network[];
+  readonly origins: readonly string[];
+  readonly maxConnections: number;
+  readonly service: ServiceOutline;
+}
+
+type Network = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
+type Kind = readonly [expected: string, accepts: (value: unknown) => boolean];
+
+const isText = (value: unknown): boolean => typeof value === 'string' && value !== '';
+const optional = ([expected, accepts]: Kind): Kind => [expected, (value) => value === undefined || accepts(value)];
+const TEXT: Kind = ['a text', isText];
+const TEXTS: Kind = ['a list of texts', (value) => Array.isArray(value) && value.every(isText)];
+const OBJECT: Kind = ['an object', (value) => typeof value === 'object' && value !== null];
+
+const OPTIONS: Record<keyof GatewayOptions, Kind> = {
+  address: optional(TEXT),
+  tls: optional(OBJECT),
+  proxies: optional(TEXTS),
+  origins: optional(TEXTS),
+  peersFile: optional(TEXT),
+  provider: optional(OBJECT),
+  revokedFile: optional(TEXT),
+  maxConnections: optional(['a whole number from 4', (value) => Number.isSafeInteger(value) && Number(value) >= 4]),
+};
+
+export const TOKEN_ADVICE =
+  'Give the member keys, or give the gateway peersFile (--gateway-peers-file) or provider (--gateway-jwks)';
+
+/** @param option `true` for the defaults, or an address. @throws ConfigurationError. */
+export function planGateway(option: true | string | GatewayOptions, facts: MemberFacts): GatewayPlan {
+  const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
+  check(OBJECT[1](options), `expected true, host:port or an object: gateway=${option}`);
+  checkOptions('gateway', options, OPTIONS);
+  const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = facts.securityPeersFile } = options;
+  const { address = `localhost:${facts.defaultPort > MAX_PORT ? 0 : facts.defaultPort}` } = options;
+  const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
+  check(Number(port) <= MAX_PORT, `the address of a gateway must be host:port: address=${address}`);
+  if (tls !== undefined) {
+    checkOptions('gateway.tls', tls, { certFile: TEXT, keyFile: TEXT });
+    check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
+  }
+  if (provider !== undefined) {
+    checkProvider(provider);
+  }
+  const hasIssuer = peersFile !== undefined || provider !== undefined;
+  const needsTokens = hasIssuer || facts.hasAuthenticator || facts.securityKeyFile !== undefined;
+  check(
+    hasIssuer || (isLoopback(host) && proxies.length === 0),
+    `a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
+  );
+  check(
+    isLoopback(host) || tls !== undefined || proxies.length > 0,
+    `a gateway beyond loopback needs TLS, or its tokens could be read: address=${address}. Give it tls (--gateway-cert and --gateway-key), or name the proxies that end TLS (--gateway-proxies)`,
+  );
+  check(hasIssuer || revokedFile === undefined, `the gateway has no tokens to revoke: revokedFile=${revokedFile}`);
+  for (const origin of origins) {
+    check(origin !== '*' || needsTokens, `without tokens, every web page could use the gateway: origins=*`);
+    check(
+      origin === '*' || (URL.canParse(origin) && new URL(origin).origin === origin),
+      `expected an origin without a path, such as https://app.example.com: origin=${origin}`,
+    );
+  }
+  return {
+    host,
+    port: Number(port),
+    isDefaultPort: options.address === undefined,
+    needsTokens,
+    tls,
+    proxies: proxies.map(networkOf),
+    origins,
+    peersFile,
+    provider,
+    revokedFile,
+    maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
+    service: outlineService(facts.rules),
+  };
+}
+
+/** No other name counts, because whoever answers for it in the DNS could change its address. */
+export function isLoopback(host: string): boolean {
+  return /^(localhost|\[::1\])$/i.test(host) || (isIP(host) === 4 && host.startsWith('127.'));
+}
+
+export function isUrl(text: string): boolean {
+  return text.includes('://');
+}
+
+function checkProvider(provider: IdentityProvider): void {
+  checkOptions('gateway.provider', provider, { jwks: TEXT, issuer: TEXT, audience: TEXT, claim: optional(TEXT) });
+  const { jwks } = provider;
+  const url = URL.canParse(jwks) ? new URL(jwks) : undefined;
+  check(
+    !isUrl(jwks) || url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname)),
+    `the keys of an identity provider must come by https, or from a file: jwks=${jwks}`,
+  );
+}
+
+function networkOf(text: string): Network {
+  const [, address = '', length] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
+  const [family, bitCount] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
+  const prefixLength = Number(length ?? bitCount);
+  check(
+    isIP(address) !== 0 && prefixLength <= bitCount,
+    `a proxy must be an IP address, or a network such as 10.0.0.0/8: proxy=${text}`,
+  );
+  return [address, prefixLength, family];
+}
+
+/** A misspelled option must not pass: the gateway could run without its list of revoked tokens. */
+function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));
+  check(
+    unknown === undefined,
+    `${path} has no such option: option=${unknown}. It has ${Object.keys(kinds).join(', ')}`,
+  );
+  for (const [name, [expected, accepts]] of Object.entries(kinds)) {
+    const value: unknown = Reflect.get(options, name);
+    // A buffer in place of a path may be a private key.
+    check(accepts(value), `expected ${expected}: ${path}.${name}=${ArrayBuffer.isView(value) ? 'bytes' : value}`);
+  }
+}
+
+function check(isValid: boolean, problem: string): void {
+  if (!isValid) {
+    throw new ConfigurationError(problem);
+  }
+}
