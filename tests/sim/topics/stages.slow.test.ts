@@ -191,7 +191,12 @@ it('a new version takes its topic from the client that has made it, and its migr
     async ({ cluster, connect, deploy }) => {
       const [operator, eve] = [await connect(), await connect(as('eve'))];
       await operator.admin.grant('eve', ['create'], '*');
-      const taken = await eve.topic('taken', { access: { read: ['eve'] } });
+      const taken = await eve.topic('taken', {
+        access: { read: ['eve'] },
+        maxAge: '1h',
+        maxBytes: '1m',
+        keepUnread: true,
+      });
       await taken.publish('mine');
       cluster.nodes.forEach((node) => void deploy(node, second));
       await cluster.poll(async () => (await operator.status()).version === 2);
@@ -200,6 +205,7 @@ it('a new version takes its topic from the client that has made it, and its migr
         { name: 'fresh', encoding: 'bytes', nextOffset: 1 },
         { name: 'taken', encoding: 'values', nextOffset: 1, owner: '', access: { read: [] } },
       ]);
+      expect((await operator.topics())[1]).toMatchObject({ maxAgeMs: null, maxBytes: null, keepUnread: false });
     },
   );
 });

@@ -26,7 +26,7 @@ export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost
 /**
  * A version begins. A client that has merely been the first to use a name must not get the messages of the service.
  * So its topic goes to the members, and its access lists become empty. Without them, the permission `topics` would
- * let more callers in.
+ * let more callers in. Its retention ends, or it could delete the messages of the service, or hold them up.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   createServiceTopics(topics, host);
@@ -35,8 +35,12 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
     if (!topic.isOwnerMember) {
       topics.holdings.removeTopic(topic);
       const access = Object.fromEntries(Object.keys(topic.settings.access).map((action) => [action, []]));
-      Object.assign(topic, { owner: '', isOwnerMember: true, settings: { ...topic.settings, access } });
+      const { maxAgeMs, maxBytes, keepUnread } = DEFAULT_SETTINGS;
+      const retention = { maxAgeMs, maxBytes, keepUnread };
+      const setBy = Object.fromEntries(Object.entries(topic.setBy).filter(([setting]) => !(setting in retention)));
+      Object.assign(topic, { owner: '', isOwnerMember: true, setBy });
       topics.holdings.addTopic(topic);
+      topics.configure(topic, { ...topic.settings, ...retention, access }, host.moment.nowMs);
       topics.onRightsChange();
     }
     if (topic.settings.encoding !== 'any') {
