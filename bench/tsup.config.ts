@@ -28,6 +28,7 @@ const PROGRAMS = [
   'sweep',
   'tail',
   'topics',
+  'topics-floor',
   'turns',
   'typed-member',
   'typed-pause',
