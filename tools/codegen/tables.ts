@@ -17,6 +17,7 @@ import * as clusterLog from './tables/cluster/log.layout.ts';
 import * as clusterMembers from './tables/cluster/members.layout.ts';
 import * as clusterOwn from './tables/cluster/own.layout.ts';
 import * as clusterQuery from './tables/cluster/query.layout.ts';
+import * as clusterRelay from './tables/cluster/relay.layout.ts';
 import * as clusterRetired from './tables/cluster/retired.layout.ts';
 import * as clusterService from './tables/cluster/service.layout.ts';
 import * as clusterSession from './tables/cluster/session.layout.ts';
@@ -45,6 +46,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'digest.layout.ts', exports: clusterDigest },
   { folder: 'cluster', table: 'members.layout.ts', exports: clusterMembers },
   { folder: 'cluster', table: 'query.layout.ts', exports: clusterQuery },
+  { folder: 'cluster', table: 'relay.layout.ts', exports: clusterRelay },
   { folder: 'cluster', table: 'retired.layout.ts', exports: clusterRetired },
   { folder: 'cluster', table: 'service.layout.ts', exports: clusterService },
   { folder: 'cluster', table: 'session.layout.ts', exports: clusterSession },

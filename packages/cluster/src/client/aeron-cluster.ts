@@ -42,7 +42,7 @@ import {
   type ClusterClientOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
-import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress-stream.ts';
+import type { ClusterSessionEvent, EgressListener, NewLeader, RelayListener } from './egress-stream.ts';
 import { EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { IngressMembers } from './ingress-members.ts';
@@ -235,8 +235,8 @@ export class AeronCluster {
   offerQuery(message: MessageRange, offset: number, length: number): number;
   offerQuery(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
     const { leadershipTermId, clusterSessionId } = this;
-    queryHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
-    return this.#offer((publication) => offerWithHeader(queryHeader, publication, message, offset, length));
+    otherHeader.set({ leadershipTermId, clusterSessionId, timestamp: QUERY_MARK });
+    return this.#offer((publication) => offerWithHeader(otherHeader, publication, message, offset, length));
   }
 
   /**
@@ -294,10 +294,29 @@ export class AeronCluster {
     }
     const { leadershipTermId, clusterSessionId } = this;
     checkLength(request.target + request.address);
-    const writer = new MessageWriter();
     const fields = { ...memberRequestFields(request, correlationId), leadershipTermId, clusterSessionId };
     const length = writer.encode('MemberRequest', fields);
     return this.#offer((publication) => publication.offer(writer.buffer, 0, length)) > 0;
+  }
+
+  /** @internal Makes this the session of a gateway. */
+  listenAsGateway(listener: RelayListener): void {
+    this.#egress.relayListener = listener;
+  }
+
+  /** @internal Opens or closes the session of a gateway's connection. @returns whether the request was sent. */
+  sendRelayRequest(connectionId: number, caller: string, isOpen: boolean): boolean {
+    const { leadershipTermId, clusterSessionId } = this;
+    const fields = { leadershipTermId, clusterSessionId, connectionId, isOpen, caller: Buffer.from(caller) };
+    const length = writer.encode('RelayRequest', fields);
+    return this.#offer((publication) => publication.offer(writer.buffer, 0, length)) > 0;
+  }
+
+  /** @internal Like `offer`, for a session that this gateway relays. */
+  offerRelayed(clusterSessionId: number, message: Uint8Array, isQuery: boolean): number {
+    const { leadershipTermId } = this;
+    otherHeader.set({ leadershipTermId, clusterSessionId, timestamp: isQuery ? QUERY_MARK : 0 });
+    return this.#offer((publication) => offerWithHeader(otherHeader, publication, message));
   }
 
   /** Passes messages from the cluster to the listener, and follows the leader. @returns the work count. */
@@ -496,7 +515,9 @@ export class AeronCluster {
 
 /** The buffer for fixed-length messages, which are written and sent in one call. */
 const buffer = AtomicBuffer.allocate(128);
-const queryHeader = newSessionHeader();
+const writer = new MessageWriter();
+/** The header of a query, or of a relayed message. */
+const otherHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
 
 function onlyQueries(): AeronError {

@@ -31,6 +31,7 @@ import { type Envelope, PendingRequests, type RequestKey, type RequestLimits } f
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';
+import type { AeronCluster } from './aeron-cluster.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
@@ -218,6 +219,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return known.maxMessageLength === undefined || ownLength === undefined
       ? undefined
       : Math.min(known.maxMessageLength, ownLength) - SESSION_HEADER_LENGTH;
+  }
+
+  /** @internal A gateway relays through it. */
+  get openSession(): AeronCluster | undefined {
+    return this.#link.session;
   }
 
   /** Whether the leader takes messages. */

@@ -12,6 +12,7 @@ import {
   type AdminResponseFlyweight,
   CLUSTER_SCHEMA,
   EventCode,
+  type RelayEventFields,
   type SessionEventFlyweight,
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
@@ -30,7 +31,15 @@ export interface SessionObserver {
   onNewLeader(leader: NewLeader, image: Image): void;
 }
 
+/** Gets what the cluster sends to a gateway about the sessions that it relays. */
+export interface RelayListener {
+  onEvent(event: RelayEventFields): void;
+  /** @param message is valid only during the call. */
+  onMessage(clusterSessionId: number, message: Uint8Array): void;
+}
+
 export class EgressStream {
+  relayListener: RelayListener | undefined;
   readonly subscription: Subscription;
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
@@ -69,6 +78,11 @@ export class EgressStream {
           observer.onNewLeader({ leadershipTermId, leaderMemberId, ingressEndpoints }, image);
         }
       },
+      RelayEvent: (message) => {
+        if (isOwn(message)) {
+          this.relayListener?.onEvent(message.toObject());
+        }
+      },
       AdminResponse: (message) => {
         if (isOwn(message)) {
           listener.onAdminResponse?.(adminResponseOf(message));
@@ -104,6 +118,8 @@ export class EgressStream {
     if (isSessionMessage(buffer, offset, length)) {
       const message = this.#message.wrap(buffer, offset);
       if (message.clusterSessionId !== this.#clusterSessionId) {
+        const start = offset + SESSION_HEADER_LENGTH;
+        this.relayListener?.onMessage(message.clusterSessionId, buffer.bytes.subarray(start, offset + length));
         return ControlledAction.CONTINUE;
       }
       const { timestamp } = message;

@@ -3,6 +3,7 @@
 
 import { isName } from '@aeron/services/internal';
 import type { ClientSession } from '../service/client-session.ts';
+import { MEMBER_PRINCIPAL } from '../state/session-owner.ts';
 
 const identities = new WeakMap<ClientSession, string>();
 
@@ -20,8 +21,6 @@ export function identityOf(session: ClientSession): string {
   }
   return identity;
 }
-
-const MEMBER_PRINCIPAL = 'member';
 
 /**
  * Whether the session has the rights of a member. In a cluster with keys, a client without one needs the principal for

@@ -492,7 +492,7 @@ class Housekeeping {
     status.showStates();
     status.showPauses(nowNs, watch);
     status.showProblem();
-    status.showSessionCount(state.sessions.size);
+    status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
   }
 }
 

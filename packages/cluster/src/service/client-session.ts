@@ -18,7 +18,7 @@ import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concu
 import { copyOf, viewOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import { isKeyless, ownerOf, sessionOwner } from '../state/session-owner.ts';
+import { gatewayIdOf, isKeyless, ownerOf, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceTap } from './service-tap.ts';
 
@@ -151,6 +151,9 @@ export class SessionEgress {
   readonly #dependencies: EgressDependencies;
   readonly #facts: ClientSessionFacts;
   readonly #header = newSessionHeader();
+  /** The session whose stream this one uses, and the connected sessions that use the stream of this one. */
+  readonly #gateway: SessionEgress | undefined;
+  #relayed: Set<SessionEgress> | undefined;
   #isLeader = false;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
@@ -159,8 +162,9 @@ export class SessionEgress {
   /** Set while the end of the session waits for `count` messages. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
-  constructor(dependencies: EgressDependencies, facts: ClientSessionFacts) {
+  constructor(dependencies: EgressDependencies, facts: ClientSessionFacts, gateway?: SessionEgress) {
     this.#dependencies = dependencies;
+    this.#gateway = gateway;
     this.#facts = facts;
     this.#header.clusterSessionId = facts.clusterSessionId;
   }
@@ -175,6 +179,10 @@ export class SessionEgress {
    * @param isInherited such sessions come all at once, so they take turns. A new one never waits behind them.
    */
   connect(isInherited: boolean): void {
+    if (gatewayIdOf(this.#facts) !== undefined) {
+      this.#joinGateway();
+      return;
+    }
     this.#isLeader = true;
     if (isInherited) {
       this.#tryAdd();
@@ -184,8 +192,27 @@ export class SessionEgress {
     this.#dependencies.busy.add(this);
   }
 
+  /** The session of the gateway may have ended. Then this one is about to end too. */
+  #joinGateway(): void {
+    const gateway = this.#gateway;
+    if (gateway === undefined || !gateway.#isLeader) {
+      return;
+    }
+    gateway.#relayed ??= new Set();
+    gateway.#relayed.add(this);
+    this.#isLeader = true;
+    this.#publication = gateway.#publication;
+    this.#dependencies.busy.add(this);
+  }
+
   /** Closes the egress publication, because this member no longer leads or the client has gone. */
   disconnect(): void {
+    for (const relayed of this.#relayed ?? []) {
+      relayed.disconnect();
+    }
+    if (this.#gateway !== undefined) {
+      this.#gateway.#relayed?.delete(this);
+    }
     this.#isLeader = false;
     this.#dependencies.adding.delete(this);
     this.#pending?.cancel();
@@ -301,7 +328,7 @@ export class SessionEgress {
   }
 
   #sendWaiting(nowNs: number): number {
-    this.#publication ??= this.#open(nowNs);
+    this.#publication ??= this.#gateway === undefined ? this.#open(nowNs) : this.#gateway.#publication;
     const publication = this.#publication;
     if (publication === undefined) {
       return 0;
@@ -319,8 +346,13 @@ export class SessionEgress {
       sent++;
     }
     this.#waiting.splice(0, sent);
+    const { busy } = this.#dependencies;
     if (this.#waiting.length === 0) {
-      this.#dependencies.busy.delete(this);
+      busy.delete(this);
+    } else if (sent > 0 && this.#gateway !== undefined) {
+      // The other sessions of the gateway get the next room in its stream.
+      busy.delete(this);
+      busy.add(this);
     }
     return sent;
   }

@@ -3,6 +3,8 @@
 
 import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
+import { NULL_VALUE } from '../consensus/messages.ts';
+import { gatewayIdOf } from '../state/session-owner.ts';
 import { ClientSession, type ClientSessionFacts, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
@@ -63,7 +65,8 @@ export class ClientSessions {
     if (this.#entries.has(clusterSessionId)) {
       throw new AeronError('CLUSTER', `the log opens a session twice: clusterSessionId=${clusterSessionId}`);
     }
-    const egress = new SessionEgress(this.#egressDependencies, facts);
+    const gateway = this.#entries.get(gatewayIdOf(facts) ?? NULL_VALUE);
+    const egress = new SessionEgress(this.#egressDependencies, facts, gateway?.egress);
     const session = new ClientSession(facts, egress);
     this.#entries.set(clusterSessionId, { session, egress });
     if (clusterSessionId < this.#highestId) {

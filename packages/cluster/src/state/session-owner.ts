@@ -5,7 +5,22 @@
  */
 import { ChannelUri, type Identity, keyNameOf, parseIdentity } from '@aeron/codecs/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
-import type { SessionIdentity } from './session-table.ts';
+
+/** The properties of a session, as logged when it opened. */
+export interface SessionIdentity {
+  readonly clusterSessionId: number;
+  /** The correlation id of the client's connect request. */
+  readonly correlationId: number | bigint;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  /** End of the entry that opened it. */
+  readonly openedLogPosition: number;
+  /** The client's principal. Unknown for a session from a snapshot, which has no field for it. */
+  readonly encodedPrincipal?: Uint8Array;
+}
+
+/** The principal by which an authenticator gives a session the rights of a member. */
+export const MEMBER_PRINCIPAL = 'member';
 
 // How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the
 // reference have.
@@ -96,6 +111,29 @@ export function mayContinue(
   return (
     mayBeOwner(session, identity) && (!isSessionSecret(session.correlationId) || shownSecret === session.correlationId)
   );
+}
+
+// A relayed session has no streams of its own. Its channel names the session of its gateway. See ADR 281.
+
+export const GATEWAY_PARAMETER = 'relayed-by';
+/** A member of the reference would add this channel, so it is a valid one that costs little. */
+const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
+
+export function relayedChannel(gatewayId: number, caller: string): string {
+  const owner = relayedOwnerOf(caller);
+  return `${RELAYED_PREFIX}${gatewayId}${owner === undefined ? '' : `|${OWNER_PARAMETER}=${owner}`}`;
+}
+
+/** A named caller has the role client, and shares its turn with the key of that name. */
+export function relayedOwnerOf(caller: string): Identity | undefined {
+  return caller === '' ? undefined : `client:${caller.replace(/[^\w.@-]/gu, encodeURIComponent)}`;
+}
+
+/** @returns undefined if the session has streams of its own. */
+export function gatewayIdOf({ responseChannel }: { readonly responseChannel: string }): number | undefined {
+  return responseChannel.startsWith(RELAYED_PREFIX)
+    ? Number.parseInt(responseChannel.slice(RELAYED_PREFIX.length), 10)
+    : undefined;
 }
 
 // A reader is a client that has its session with a standby. That session is not in the log. See ADR 208.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import type { SessionIdentity } from './session-owner.ts';
 import { newSessionSecret, replacedSession, withReplacedSession } from './session-owner.ts';
-import { type SessionIdentity, SessionTable } from './session-table.ts';
+import { SessionTable } from './session-table.ts';
 
 const LIMITS = { maxConcurrentSessions: 2, sessionTimeoutMs: 1000 };
 const session = (clusterSessionId: number, openedLogPosition: number) => ({

@@ -6,23 +6,11 @@
  * Times are in milliseconds of a monotonic clock: a step of the wall clock must not close sessions.
  */
 import { NULL_VALUE } from '../consensus/messages.ts';
+import { gatewayIdOf, type SessionIdentity } from './session-owner.ts';
 
 const MAX_FORMER_SESSIONS = 1000;
 
 export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
-
-/** The properties of a session, as logged when it opened. */
-export interface SessionIdentity {
-  readonly clusterSessionId: number;
-  /** The correlation id of the client's connect request. */
-  readonly correlationId: number | bigint;
-  readonly responseStreamId: number;
-  readonly responseChannel: string;
-  /** End of the entry that opened it. */
-  readonly openedLogPosition: number;
-  /** The client's principal. Unknown for a session from a snapshot, which has no field for it. */
-  readonly encodedPrincipal?: Uint8Array;
-}
 
 export interface SessionRecord extends SessionIdentity {
   /** Set while the session waits for the entry that closes it. */
@@ -54,6 +42,8 @@ interface ClosedSession {
 export class SessionTable {
   readonly #limits: ClientSessionLimits;
   readonly #sessions = new Map<number, MutableSession>();
+  /** Those that no gateway relays. Only they count for the limit, because only they have streams. */
+  readonly #direct = new Map<number, MutableSession>();
   /** Closed by entries that may not be committed yet. */
   #closed: ClosedSession[] = [];
   /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
@@ -69,16 +59,26 @@ export class SessionTable {
     this.#limits = limits;
   }
 
+  /** The number of sessions that have streams of their own. */
   get size(): number {
-    return this.#sessions.size;
+    return this.#direct.size;
+  }
+
+  get relayedCount(): number {
+    return this.#sessions.size - this.#direct.size;
   }
 
   get(clusterSessionId: number): SessionRecord | undefined {
     return this.#sessions.get(clusterSessionId);
   }
 
+  /** The sessions that have streams of their own. */
   [Symbol.iterator](): Iterator<SessionRecord> {
-    return this.#sessions.values();
+    return this.#direct.values();
+  }
+
+  relayedBy(gatewayId: number): SessionRecord[] {
+    return [...this.#sessions.values()].filter((session) => gatewayIdOf(session) === gatewayId);
   }
 
   /** A session that has ended, as long as it is remembered. */
@@ -105,13 +105,13 @@ export class SessionTable {
    */
   hasRoom(pendingCount: number, replacedSessionId = NULL_VALUE): boolean {
     const replacedCount = this.#sessions.has(replacedSessionId) ? 1 : 0;
-    return this.#sessions.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
+    return this.#direct.size + pendingCount - replacedCount < this.#limits.maxConcurrentSessions;
   }
 
   /** The entry that opens the session was appended, or read. */
   onOpened(session: SessionIdentity, nowMs: number): void {
     const { clusterSessionId } = session;
-    this.#sessions.set(clusterSessionId, { ...session, closeReason: undefined, lastActivityMs: nowMs });
+    this.#add({ ...session, closeReason: undefined, lastActivityMs: nowMs });
     this.#nextId = Math.max(this.#nextId, clusterSessionId + 1);
     this.#hasUncommitted = true;
   }
@@ -122,7 +122,9 @@ export class SessionTable {
     if (session !== undefined) {
       this.#sessions.delete(clusterSessionId);
       this.#closed.push({ session, closedLogPosition });
-      this.#remember(session);
+      if (this.#direct.delete(clusterSessionId)) {
+        this.#remember(session);
+      }
     }
   }
 
@@ -226,11 +228,12 @@ export class SessionTable {
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
     for (const { session } of this.#closed.splice(0)) {
-      this.#sessions.set(session.clusterSessionId, session);
+      this.#add(session);
       this.#former.delete(session.clusterSessionId);
     }
     const lost = [...this.#sessions.values()].filter(({ openedLogPosition }) => openedLogPosition > commitPosition);
     for (const { clusterSessionId } of lost) {
+      this.#direct.delete(clusterSessionId);
       this.#sessions.delete(clusterSessionId);
     }
     return lost;
@@ -263,6 +266,13 @@ export class SessionTable {
         this.close(session.clusterSessionId, session.closeReason);
       }
       this.#commitId(session);
+    }
+  }
+
+  #add(session: MutableSession): void {
+    this.#sessions.set(session.clusterSessionId, session);
+    if (gatewayIdOf(session) === undefined) {
+      this.#direct.set(session.clusterSessionId, session);
     }
   }
 

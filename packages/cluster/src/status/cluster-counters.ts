@@ -227,6 +227,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Sessions of clients. The leader warns at 90 % of `aeron.cluster.max.sessions`.',
   },
+  RELAYED_SESSIONS: {
+    typeId: 10_205,
+    label: 'Cluster relayed sessions',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Sessions of the connections of all gateways. They do not count for `aeron.cluster.max.sessions`.',
+  },
   CATCHUP_DISTANCE: {
     typeId: 10_201,
     label: 'Cluster catch-up distance',

@@ -29,6 +29,7 @@ export interface ModuleCounters {
   readonly errors: Counter;
   readonly problems: Counter;
   readonly openSessions: Counter;
+  readonly relayedSessions: Counter;
   readonly catchupDistance: Counter;
   readonly catchupLength: Counter;
   readonly skippedServiceMessages: Counter;
@@ -68,6 +69,7 @@ const NAMES = {
   snapshotDurationThresholdExceeded: 'TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED',
   problems: 'PROBLEMS',
   openSessions: 'OPEN_SESSIONS',
+  relayedSessions: 'RELAYED_SESSIONS',
   catchupDistance: 'CATCHUP_DISTANCE',
   catchupLength: 'CATCHUP_LENGTH',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',

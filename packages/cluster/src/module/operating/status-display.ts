@@ -71,10 +71,11 @@ export class StatusDisplay {
     }
   }
 
-  showSessionCount(sessionCount: number): void {
+  showSessionCount(sessionCount: number, relayedCount: number): void {
     const { config, counters, onError } = this.#dependencies;
     const share = sessionCount / config.maxConcurrentSessions;
     counters.openSessions.set(sessionCount);
+    counters.relayedSessions.set(relayedCount);
     this.#hasWarnedOfSessions &&= share >= RELAXED;
     if (share >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
       this.#hasWarnedOfSessions = true;

@@ -65,6 +65,8 @@ class Session extends SessionAccount {
 export interface Arrival {
   readonly clusterSessionId: number;
   readonly image: Image;
+  /** The caller, if the image is that of a gateway. */
+  readonly relayedFor?: string;
   readonly buffer: AtomicBuffer;
   readonly offset: number;
   readonly length: number;
@@ -273,9 +275,10 @@ export class Admission implements CostListener {
   }
 
   /** @returns undefined if a service reports no costs, as one of the reference. Then all messages pass. */
-  #sessionOf({ clusterSessionId, image: { identity } }: Arrival): Session | undefined {
+  #sessionOf({ clusterSessionId, image, relayedFor }: Arrival): Session | undefined {
     let session = this.#sessions.get(clusterSessionId);
     if (session === undefined && this.#serviceLink.reportsCosts) {
+      const identity = relayedFor ?? image.identity;
       const caller = this.#callers.get(identity) ?? new Caller(identity);
       session = new Session(caller);
       this.#callers.set(identity, caller);

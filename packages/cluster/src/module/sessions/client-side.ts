@@ -12,6 +12,7 @@ import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';
+import { RelayedClients } from './relayed-clients.ts';
 
 interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
@@ -41,6 +42,7 @@ export class ClientSide {
       connecting: this.connecting,
       open: this.#open,
       readers: this.readers,
+      relayed: new RelayedClients(shared, this.#open, admission),
       queries,
       admission,
       changes,
@@ -78,6 +80,7 @@ export class ClientSide {
 
   /** Call it every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
+    this.#requests.relayed.sendUnsent();
     return this.#open.poll(nowNs);
   }
 
@@ -101,6 +104,7 @@ export class ClientSide {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();
     this.connecting.clear();
+    this.#requests.relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
       // Close ingress last: that reports its images as lost, which would end their sessions when this member leads

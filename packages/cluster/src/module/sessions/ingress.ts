@@ -25,7 +25,7 @@ import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { isSessionMessage, QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
-import { isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
+import { gatewayIdOf, isReaderId, isReaderInfo, mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { type ClientDependencies, peerAllowance } from '../base/session-dependencies.ts';
@@ -35,6 +35,7 @@ import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import type { Readers } from './readers.ts';
+import type { RelayedClients } from './relayed-clients.ts';
 
 /** A peer may complete one message beyond its own limit. That alone must not reach the limit for all. */
 const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
@@ -96,9 +97,9 @@ export class Ingress {
   /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#dependencies.config;
-    const { admission } = this.#requests;
-    let count = 0;
+    const { admission, relayed } = this.#requests;
     admission.turns.beginPass(nowNs);
+    let count = relayed.busyLanes.size > 0 ? relayed.pollLanes() : 0;
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
@@ -114,7 +115,7 @@ export class Ingress {
     if (admission.turns.held.size > 0) {
       admission.endPass(count);
     }
-    if (this.#requests.isHeldUp) {
+    if (this.#requests.isHeldUp || relayed.busyLanes.size > 0) {
       this.#requests.isHeldUp = false;
       this.job?.poll();
     }
@@ -184,6 +185,7 @@ interface RequestTargets {
   readonly connecting: ConnectingClients;
   readonly open: OpenClients;
   readonly readers: Readers;
+  readonly relayed: RelayedClients;
   readonly queries: Queries;
   readonly admission: Admission;
   readonly changes: MemberChanges;
@@ -197,6 +199,7 @@ export class ClientRequests {
   isHeldUp = false;
   /** Whether an image that was held back may not have been read to its end since. */
   hasBacklog = false;
+  readonly relayed: RelayedClients;
   readonly admission: Admission;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
@@ -205,11 +208,13 @@ export class ClientRequests {
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #trySnapshot: () => boolean;
+  /** Whether the request that was routed last must be delivered again. */
+  #isPostponed = false;
 
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
     dependencies: ClientDependencies,
-    { admission, changes, connecting, open, queries, readers }: RequestTargets,
+    { admission, changes, connecting, open, queries, readers, relayed }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
@@ -218,6 +223,7 @@ export class ClientRequests {
     this.#readers = readers;
     this.#queries = queries;
     this.admission = admission;
+    this.relayed = relayed;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
@@ -259,6 +265,12 @@ export class ClientRequests {
         // An open session shows its secret to a new leader in this message.
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
+      RelayRequest: (message, header) => {
+        if (this.#isOpen(message.leadershipTermId, message.clusterSessionId, header)) {
+          dependencies.state.sessions.onActivity(message.clusterSessionId, nowMs());
+          this.#isPostponed = !relayed.onRequest(message.toObject(), header.context as Image);
+        }
+      },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
       MemberRequest: (message, header) => this.#onMemberRequest(message.toObject(), header, changes),
       MemberJoinRequest: (message, header) =>
@@ -276,13 +288,15 @@ export class ClientRequests {
         ? extension.onIngressMessage(buffer, offset, length, header)
         : ControlledAction.CONTINUE;
     }
+    this.#isPostponed = false;
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
       // Whatever a client sends, the duty cycle must reach its heartbeats.
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
-    return ControlledAction.CONTINUE;
+    this.isHeldUp ||= this.#isPostponed;
+    return this.#isPostponed ? ControlledAction.ABORT : ControlledAction.CONTINUE;
   }
 
   onIngressRead(): void {
@@ -301,7 +315,12 @@ export class ClientRequests {
     const image = header.context as Image;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     const arrival = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
-    if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+    const lane = this.relayed.lanes.get(clusterSessionId);
+    const senderId = lane?.gateway.clusterSessionId ?? clusterSessionId;
+    if (lane !== undefined && !state.sessions.isOpen(clusterSessionId)) {
+      return ControlledAction.CONTINUE;
+    }
+    if (!this.#isOpen(leadershipTermId, senderId, header)) {
       const isTaken = this.#readers.onSessionMessage(arrival, timestamp);
       this.isHeldUp ||= !isTaken;
       return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
@@ -313,11 +332,14 @@ export class ClientRequests {
       this.#refuseTooLong(clusterSessionId, length);
       return ControlledAction.CONTINUE;
     }
-    state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
-    const isTaken =
-      timestamp === QUERY_MARK && this.#queries.accepts(payloadLength)
-        ? this.admission.offerQuery(arrival)
-        : this.admission.offerMessage(arrival);
+    state.sessions.onActivity(senderId, platform.clock.nanoTime() / NS_PER_MS);
+    const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
+    let isTaken: boolean;
+    if (lane === undefined) {
+      isTaken = isQuery ? this.admission.offerQuery(arrival) : this.admission.offerMessage(arrival);
+    } else {
+      isTaken = this.relayed.onMessage(lane, arrival, isQuery);
+    }
     if (!isTaken) {
       this.isHeldUp = true;
       this.hasBacklog = true;
@@ -367,7 +389,7 @@ export class ClientRequests {
   #tryBind(clusterSessionId: number, image: Image, shownSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isFree = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
-    if (!isFree || !mayContinue(session, image.identity, shownSecret)) {
+    if (!isFree || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, shownSecret)) {
       return false;
     }
     this.#open.bind(clusterSessionId, image.correlationId);

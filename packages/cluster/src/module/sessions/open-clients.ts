@@ -16,10 +16,11 @@ import {
   isSessionSecret,
   mayBeOwner,
   mayBlock,
+  type SessionIdentity,
   withFirstTermId,
   withMaxMessageLength,
 } from '../../state/session-owner.ts';
-import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
+import type { SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
 import { type HostDependencies, introduction, sessionEvent } from '../base/session-dependencies.ts';
@@ -65,7 +66,14 @@ interface Backlog {
   isHeld: boolean;
 }
 
+/** Looks after the sessions that have no streams of their own. */
+export interface SessionWatcher {
+  isKeptAlive(clusterSessionId: number): boolean;
+  onClosed(session: SessionRecord): void;
+}
+
 export class OpenClients {
+  watcher: SessionWatcher | undefined;
   /** Finds an ingress image by its correlation id. */
   imageOf: ((imageId: number) => Image | undefined) | undefined;
   readonly #dependencies: HostDependencies;
@@ -206,7 +214,7 @@ export class OpenClients {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    for (const session of this.#dependencies.state.sessions.closing(nowMs, this.#isBlocked)) {
+    for (const session of this.#dependencies.state.sessions.closing(nowMs, this.#isExcused)) {
       workCount += this.#close(session, nowMs) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
@@ -243,6 +251,15 @@ export class OpenClients {
       stream.close();
     }
   }
+
+  readonly #isExcused = (session: SessionRecord, silentMs: number): boolean => {
+    const { clusterSessionId, lastActivityMs } = session;
+    if (this.watcher?.isKeptAlive(clusterSessionId)) {
+      this.#dependencies.state.sessions.onActivity(clusterSessionId, lastActivityMs + silentMs);
+      return true;
+    }
+    return this.#isBlocked(session, silentMs);
+  };
 
   /** Keep-alives need the event loop of the client, but the heartbeats of its stream come from its media driver. */
   readonly #isBlocked = ({ clusterSessionId, correlationId }: SessionRecord, silentMs: number): boolean => {
@@ -376,6 +393,7 @@ export class OpenClients {
     logEvent(this.#dependencies, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
     logSessionState(this.#dependencies, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
     state.sessions.onClosed(clusterSessionId, position);
+    this.watcher?.onClosed(session);
     if (closeReason === 'TIMEOUT') {
       counters.clientTimeouts.increment();
     }

@@ -15,7 +15,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { addConcurrentPublication } from '../../protocol/concurrent-publication.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
-import { asKeyless, OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
+import { asKeyless, GATEWAY_PARAMETER, OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
@@ -40,7 +40,7 @@ const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alia
  * Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold
  * memory.
  */
-const OWN_PARAMETERS = ['security', OWNER_PARAMETER];
+const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 
 const writer = new MessageWriter();

@@ -55,6 +55,8 @@ import { ReadHeartbeatFlyweight } from './read-heartbeat.ts';
 import { ReadPositionRequestFlyweight } from './read-position-request.ts';
 import { ReadPositionFlyweight } from './read-position.ts';
 import { ReaderQueryFlyweight } from './reader-query.ts';
+import { RelayEventFlyweight } from './relay-event.ts';
+import { RelayRequestFlyweight } from './relay-request.ts';
 import { ReleaseAnswersFlyweight } from './release-answers.ts';
 import { ReleaseFilesFlyweight } from './release-files.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
@@ -193,6 +195,8 @@ export const CLUSTER_SCHEMA = {
     ScreeningRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ScreeningRequestFlyweight },
     ScreeningResult: { templateId: 1154, sinceVersion: 0, Flyweight: ScreeningResultFlyweight },
     CostsRequest: { templateId: 1155, sinceVersion: 0, Flyweight: CostsRequestFlyweight },
+    RelayRequest: { templateId: 1160, sinceVersion: 0, Flyweight: RelayRequestFlyweight },
+    RelayEvent: { templateId: 1161, sinceVersion: 0, Flyweight: RelayEventFlyweight },
     ServiceFileList: { templateId: 1170, sinceVersion: 0, Flyweight: ServiceFileListFlyweight },
     DeletedFiles: { templateId: 1171, sinceVersion: 0, Flyweight: DeletedFilesFlyweight },
     ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },

@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own
+ * principal and its own turn, but it shares the two streams of its gateway. See ADR 281.
+ *
+ * A message that may not pass can't stay in such a stream, because it would hold up all other callers. So it waits
+ * here, and the gateway is told to stop reading from its caller.
+ */
+
+import type { Image } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
+import { RelayCode, type RelayEventFields, type RelayRequestFields } from '@aeron/codecs/cluster';
+import { type Identity, keyRoleOf } from '@aeron/codecs/internal';
+import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { isName } from '@aeron/services/internal';
+import { NULL_VALUE } from '../../consensus/messages.ts';
+import { isSecure } from '../../protocol/client-security.ts';
+import { copyOf } from '../../protocol/copy-of.ts';
+import { gatewayIdOf, MEMBER_PRINCIPAL, relayedChannel, relayedOwnerOf } from '../../state/session-owner.ts';
+import type { SessionRecord } from '../../state/session-table.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { Admission, Arrival } from './admission.ts';
+import type { OpenClients, SessionWatcher } from './open-clients.ts';
+
+const MIB = 1024 ** 2;
+/** Each is in every snapshot. */
+const MAX_SESSION_COUNT = 50_000;
+const MAX_CALLER_SESSION_COUNT = 20_000;
+/** What a message that waits takes on the heap besides its bytes. */
+const WAITING_OVERHEAD_LENGTH = 1024;
+/** A gateway is told to hold a caller back from the first of these lengths, until the second is reached. */
+const HOLD_LENGTH = MIB;
+const RELEASE_LENGTH = MIB / 2;
+/** A caller gets this far only if its gateway is slow to obey. Then its session is closed. */
+const MAX_CALLER_LENGTH = 32 * MIB;
+/** Beyond this, messages stay in the streams of their gateways. */
+const MAX_WAITING_LENGTH = 128 * MIB;
+
+interface Gateway {
+  readonly clusterSessionId: number;
+  readonly image: Image;
+  /** The ids of its sessions by their connections, including those from earlier terms. */
+  readonly sessionIds: Map<number, number>;
+  readonly callers: Map<string, CallerQueue>;
+  readonly unsent: RelayEventFields[];
+}
+
+/** What waits of one caller from one gateway. */
+interface CallerQueue {
+  length: number;
+  isHeld: boolean;
+}
+
+/** The way of one session's messages from the stream of its gateway to admission. */
+export interface Lane {
+  readonly gateway: Gateway;
+  readonly caller: string;
+  /** Whose turn its messages take. */
+  readonly identity: Identity;
+  readonly waiting: { readonly arrival: Arrival; readonly isQuery: boolean }[];
+}
+
+export class RelayedClients implements SessionWatcher {
+  /** The sessions that a gateway has asked for in this term, and those of the gateways themselves. */
+  readonly lanes = new Map<number, Lane>();
+  /** The lanes in which a message waits. */
+  readonly busyLanes = new Set<Lane>();
+  readonly #dependencies: SessionDependencies;
+  readonly #open: OpenClients;
+  readonly #admission: Admission;
+  readonly #gateways = new Map<number, Gateway>();
+  readonly #laneCounts = new Map<string, number>();
+  #waitingLength = 0;
+
+  constructor(dependencies: SessionDependencies, open: OpenClients, admission: Admission) {
+    this.#dependencies = dependencies;
+    this.#open = open;
+    this.#admission = admission;
+    open.watcher = this;
+  }
+
+  /** @param image that of the gateway's own session. @returns false if the request must be delivered again. */
+  onRequest(request: RelayRequestFields, image: Image): boolean {
+    const { sessions } = this.#dependencies.state;
+    const { connectionId } = request;
+    const gateway = this.#gateways.get(request.clusterSessionId) ?? this.#tryAddGateway(request, image);
+    if (gateway === undefined) {
+      return true;
+    }
+    const knownId = gateway.sessionIds.get(connectionId) ?? NULL_VALUE;
+    if (!request.isOpen) {
+      sessions.close(knownId, 'CLIENT_ACTION');
+      return true;
+    }
+    const caller = Buffer.from(request.caller).toString();
+    const isKnown = sessions.isOpen(knownId);
+    const refusal = this.#nameRefusal(caller) ?? (isKnown ? undefined : this.#limitRefusal(caller));
+    if (refusal !== undefined) {
+      this.#send(gateway, { ...refusal, connectionId });
+      return true;
+    }
+    const relayedSessionId = isKnown ? knownId : this.#append(gateway, connectionId, caller);
+    if (relayedSessionId === undefined) {
+      return false;
+    }
+    this.#addLane(relayedSessionId, gateway, caller);
+    // It need not wait for the commit, because the gateway asks the next leader again.
+    this.#send(gateway, { code: RelayCode.OPENED, connectionId, relayedSessionId });
+    return true;
+  }
+
+  /** Only on a leader that appends. @returns false if the message must be delivered again. */
+  onMessage(lane: Lane, received: Arrival, isQuery: boolean): boolean {
+    const arrival = { ...received, relayedFor: lane.identity };
+    if (lane.waiting.length === 0 && this.#offer(arrival, isQuery)) {
+      return true;
+    }
+    if (this.#waitingLength > MAX_WAITING_LENGTH) {
+      return false;
+    }
+    const buffer = new AtomicBuffer(copyOf(arrival.buffer.bytes, arrival.offset, arrival.length));
+    lane.waiting.push({ arrival: { ...arrival, buffer, offset: 0 }, isQuery });
+    this.busyLanes.add(lane);
+    if (this.#count(lane, WAITING_OVERHEAD_LENGTH + arrival.length) > MAX_CALLER_LENGTH) {
+      this.#dependencies.state.sessions.close(arrival.clusterSessionId, 'SERVICE_ACTION');
+    }
+    return true;
+  }
+
+  /** Offers the messages that wait. Call it in each pass over the ingress. @returns how many were taken. */
+  pollLanes(): number {
+    let takenCount = 0;
+    for (const lane of this.#dependencies.view.isAppending ? this.busyLanes : []) {
+      const heldIndex = lane.waiting.findIndex(({ arrival, isQuery }) => !this.#offer(arrival, isQuery));
+      const count = heldIndex < 0 ? lane.waiting.length : heldIndex;
+      if (count > 0) {
+        this.#forget(lane, count);
+        takenCount += count;
+      }
+    }
+    return takenCount;
+  }
+
+  /** Sends the events for which the streams had no room. */
+  sendUnsent(): void {
+    for (const gateway of this.#gateways.values()) {
+      this.#flush(gateway);
+    }
+  }
+
+  /** A session that its gateway has not asked for in this term times out, because its close request may be lost. */
+  isKeptAlive(clusterSessionId: number): boolean {
+    return this.lanes.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
+  }
+
+  onClosed(session: SessionRecord): void {
+    const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
+    const { sessions } = this.#dependencies.state;
+    const gatewayId = gatewayIdOf(session);
+    this.#removeLane(clusterSessionId);
+    if (gatewayId === undefined) {
+      for (const relayedId of this.#gateways.get(clusterSessionId)?.sessionIds.values() ?? []) {
+        sessions.close(relayedId, closeReason);
+      }
+      this.#gateways.delete(clusterSessionId);
+      return;
+    }
+    const gateway = this.#gateways.get(gatewayId);
+    const connectionId = Number(session.correlationId);
+    if (gateway?.sessionIds.get(connectionId) === clusterSessionId) {
+      gateway.sessionIds.delete(connectionId);
+      if (closeReason === 'SERVICE_ACTION') {
+        this.#send(gateway, { code: RelayCode.CLOSED, connectionId, text: 'the cluster has closed the session' });
+      }
+    }
+  }
+
+  /** The term has ended. The clients send all that has no answer to the next leader. */
+  clear(): void {
+    this.lanes.clear();
+    this.busyLanes.clear();
+    this.#gateways.clear();
+    this.#laneCounts.clear();
+    this.#waitingLength = 0;
+  }
+
+  #tryAddGateway({ clusterSessionId, connectionId }: RelayRequestFields, image: Image): Gateway | undefined {
+    const { sessions } = this.#dependencies.state;
+    const gateway: Gateway = { clusterSessionId, image, sessionIds: new Map(), callers: new Map(), unsent: [] };
+    const isMember = this.#isMember(clusterSessionId, image.identity);
+    if (isMember === undefined) {
+      sessions.close(clusterSessionId, 'TIMEOUT'); // its next session is authenticated by this leader
+      return undefined;
+    }
+    if (!isMember) {
+      const text = `only a member may vouch for clients: sender=${image.identity}`;
+      this.#send(gateway, { code: RelayCode.REFUSED, connectionId, text });
+      return undefined;
+    }
+    for (const session of sessions.relayedBy(clusterSessionId)) {
+      gateway.sessionIds.set(Number(session.correlationId), session.clusterSessionId);
+    }
+    this.#gateways.set(clusterSessionId, gateway);
+    this.#addLane(clusterSessionId, gateway, '');
+    return gateway;
+  }
+
+  /** @returns undefined if that depends on a principal which this leader lacks, because a snapshot has none. */
+  #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
+    const role = keyRoleOf(identity);
+    if (role !== undefined) {
+      return role === 'member';
+    }
+    if (this.#dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR) {
+      return this.#isOpenToAll;
+    }
+    const principal = this.#open.get(clusterSessionId)?.principal;
+    return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
+  }
+
+  /** Without keys and principals, everybody who reaches the cluster counts as a member. */
+  get #isOpenToAll(): boolean {
+    const { aeron, authenticator } = this.#dependencies;
+    return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
+  }
+
+  #nameRefusal(caller: string): Notice | undefined {
+    const isClient = isName(caller) && caller !== MEMBER_PRINCIPAL && !caller.startsWith('hex:');
+    if (caller === '' ? this.#isOpenToAll : isClient) {
+      return undefined;
+    }
+    const text = `a gateway can't vouch for this name: caller=${JSON.stringify(caller.slice(0, 255))}`;
+    return { code: RelayCode.REFUSED, text };
+  }
+
+  #limitRefusal(caller: string): Notice | undefined {
+    const { relayedCount } = this.#dependencies.state.sessions;
+    const ownCount = this.#laneCounts.get(caller) ?? 0;
+    if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
+      return undefined;
+    }
+    const facts = `caller=${caller} own=${ownCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
+    return { code: RelayCode.FULL, text: `the cluster takes no more connections through gateways: ${facts}` };
+  }
+
+  /** @returns the id of the new session; undefined if the log has no room now. */
+  #append(gateway: Gateway, connectionId: number, caller: string): number | undefined {
+    const { clusterClock, platform, publisher, state, view } = this.#dependencies;
+    if (!view.isAppending) {
+      return undefined;
+    }
+    const session = {
+      clusterSessionId: state.sessions.takeId(),
+      correlationId: connectionId,
+      responseStreamId: 0,
+      responseChannel: relayedChannel(gateway.clusterSessionId, caller),
+      encodedPrincipal: new TextEncoder().encode(caller),
+    };
+    const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
+    const openedLogPosition = publisher.appendSessionOpen({ ...session, ...entry });
+    if (openedLogPosition === undefined) {
+      return undefined;
+    }
+    state.sessions.onOpened({ ...session, openedLogPosition }, platform.clock.nanoTime() / NS_PER_MS);
+    gateway.sessionIds.set(connectionId, session.clusterSessionId);
+    return session.clusterSessionId;
+  }
+
+  #addLane(clusterSessionId: number, gateway: Gateway, caller: string): void {
+    if (!this.lanes.has(clusterSessionId)) {
+      const identity = relayedOwnerOf(caller) ?? gateway.image.identity;
+      this.lanes.set(clusterSessionId, { gateway, caller, identity, waiting: [] });
+      this.#laneCounts.set(caller, (this.#laneCounts.get(caller) ?? 0) + 1);
+    }
+  }
+
+  #removeLane(clusterSessionId: number): void {
+    const lane = this.lanes.get(clusterSessionId);
+    if (lane === undefined) {
+      return;
+    }
+    this.lanes.delete(clusterSessionId);
+    this.#forget(lane, lane.waiting.length);
+    const count = (this.#laneCounts.get(lane.caller) ?? 0) - 1;
+    if (count > 0) {
+      this.#laneCounts.set(lane.caller, count);
+    } else {
+      this.#laneCounts.delete(lane.caller);
+    }
+  }
+
+  #offer(arrival: Arrival, isQuery: boolean): boolean {
+    return isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
+  }
+
+  /** Removes the first messages that wait in a lane. */
+  #forget(lane: Lane, count: number): void {
+    const removed = lane.waiting.splice(0, count);
+    this.#count(lane, -removed.reduce((sum, { arrival }) => sum + WAITING_OVERHEAD_LENGTH + arrival.length, 0));
+    if (lane.waiting.length === 0) {
+      this.busyLanes.delete(lane);
+    }
+  }
+
+  /** @returns the memory that the messages of the lane's caller take afterwards. */
+  #count({ gateway, caller }: Lane, changeLength: number): number {
+    const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
+    queue.length += changeLength;
+    this.#waitingLength += changeLength;
+    const isHeld = queue.length > (queue.isHeld ? RELEASE_LENGTH : HOLD_LENGTH);
+    if (isHeld !== queue.isHeld) {
+      queue.isHeld = isHeld;
+      this.#send(gateway, { code: isHeld ? RelayCode.HELD : RelayCode.RELEASED, text: caller });
+    }
+    if (queue.length === 0) {
+      gateway.callers.delete(caller);
+    } else {
+      gateway.callers.set(caller, queue);
+    }
+    return queue.length;
+  }
+
+  #send(gateway: Gateway, { code, connectionId = NULL_VALUE, relayedSessionId = NULL_VALUE, text }: Notice): void {
+    const { leadershipTermId } = this.#dependencies.view;
+    const { clusterSessionId } = gateway;
+    const detail = new TextEncoder().encode(text);
+    gateway.unsent.push({ leadershipTermId, clusterSessionId, connectionId, relayedSessionId, code, detail });
+    this.#flush(gateway);
+  }
+
+  #flush({ clusterSessionId, unsent }: Gateway): void {
+    const stream = this.#open.get(clusterSessionId)?.stream;
+    while (unsent[0] !== undefined && stream?.send('RelayEvent', unsent[0])) {
+      unsent.shift();
+    }
+  }
+}
+
+interface Notice {
+  readonly code: RelayCode;
+  readonly connectionId?: number;
+  readonly relayedSessionId?: number;
+  readonly text?: string;
+}
