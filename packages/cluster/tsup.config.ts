@@ -11,6 +11,7 @@ export default defineConfig(
     testing: 'src/testing.ts',
     // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'node-thread': 'src/bin/node-thread.ts',
+    'gateway-thread': 'src/bin/gateway-thread.ts',
     'health-thread': 'src/bin/health-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',

@@ -3,4 +3,4 @@
 
 export type { GatewayOptions } from './plan/options.ts';
 export { type GatewayPlan, planGateway } from './plan/plan.ts';
-export type { Connection, Entrance, Peer } from './relay/ports.ts';
+export type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay/ports.ts';

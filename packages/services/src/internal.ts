@@ -35,14 +35,20 @@ export {
   validate,
 } from './definition/shape.ts';
 export { storedInputOf } from './definition/stored-values.ts';
-export { BATCH_LENGTH, type CallTransport, type ClientHost, type Envelope, historyChangedError, type RequestLimits } from './session/call-transport.ts';
+export {
+  BATCH_LENGTH,
+  type CallTransport,
+  type ClientHost,
+  type Envelope,
+  historyChangedError,
+  type RequestLimits,
+} from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
 export { PendingRequests, type RequestKey } from './session/pending-requests.ts';
 export type { FrameSocket, OpenFrameSocket } from './thin/gateway-link.ts';
 export { openGatewayTransport } from './thin/gateway-transport.ts';
 export { portableHost } from './thin/portable-host.ts';
-export { bufferOf } from './wire/bytes.ts';
 export { recordOf, VERBATIM } from './topics/messages.ts';
 export { differencesOf, settingsOf } from './topics/settings.ts';
 export { refuseUnknown } from './topics/topic-link.ts';
@@ -60,6 +66,7 @@ export {
   needsFreeDisk,
   resultCodecOf,
 } from './wire/built-in-calls.ts';
+export { bufferOf } from './wire/bytes.ts';
 export {
   CALL_ERRORS,
   CallError,
@@ -91,6 +98,7 @@ export {
   COMMAND,
   type Command,
   decodeAnnouncement,
+  decodeAnswer,
   decodeFirstVersion,
   decodeOutcome,
   decodeRequest,
@@ -121,7 +129,7 @@ export {
   type SetLimit,
   STATUS,
 } from './wire/envelope.ts';
-export { fieldProblemOf, isName } from './wire/fields.ts';
+export { fieldProblemOf, isName, mapOf } from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
   ANSWER_FRAME,

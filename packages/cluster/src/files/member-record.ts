@@ -9,7 +9,7 @@
  */
 
 import { createChecksum } from '@aeron/archive/internal';
-import { AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
 import type { StartRecord } from '../consensus/plan-start.ts';
@@ -286,4 +286,14 @@ function isEdited(known: Entries, found: Entries): boolean {
     entry.type === 'TERM' || validPositions.has(entry.logPosition) ? entry : { ...entry, isValid: false },
   );
   return JSON.stringify(expected) === JSON.stringify(found);
+}
+
+/** What a running member has in its record. Of the two copies, at most one is being written. */
+export function storedMembers(files: Files, directory: string) {
+  const { memberId, configuration } = readCopies(files, directory).find((copy) => copy !== undefined) ?? {};
+  if (memberId === undefined || configuration === undefined) {
+    throw new AeronError('FILE_ACCESS', `the directory of the member has no intact record: path=${directory}`);
+  }
+  const self = configuration.members.find(({ id }) => id === memberId)?.endpoints ?? '';
+  return { memberId, self, peers: configuration.members.map(({ endpoints }) => endpoints) };
 }

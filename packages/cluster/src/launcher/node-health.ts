@@ -125,6 +125,7 @@ export const MEMBER_METRICS = [
   { name: 'service_damaged_bytes', counter: 'CONTAINER_DAMAGED_BYTES', type: 'gauge', divisor: 1 },
   { name: 'service_pauses_total', counter: 'CONTAINER_PAUSES', type: 'counter', divisor: 1 },
   { name: 'open_sessions', counter: 'OPEN_SESSIONS', type: 'gauge', divisor: 1 },
+  { name: 'relayed_sessions', counter: 'RELAYED_SESSIONS', type: 'gauge', divisor: 1 },
   { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
   { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
   { name: 'screened_out_messages_total', counter: 'SCREENED_OUT_MESSAGES', type: 'counter', divisor: 1 },

@@ -9,17 +9,19 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import type { GatewayOptions } from '@aeron/gateway';
 import type { Definition, Shape } from '@aeron/services/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
-import { readCopies } from '../files/member-record.ts';
+import { storedMembers } from '../files/member-record.ts';
 import { consoleText } from '../protocol/console-text.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import type { ServiceClient } from '../typed/open-client.ts';
 import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
+import { planMemberGateway, startGateway } from './gateway-thread.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults, withNodeDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
 import { nodeSettings } from './node-settings.ts';
@@ -75,6 +77,11 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
   /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
   readonly health?: string | undefined;
+  /**
+   * Serves thin clients and plain HTTP on one TCP port: `true`, `host:port`, or all options. With `true` it listens on
+   * loopback, 80 above the port of `self`. Default: no gateway.
+   */
+  readonly gateway?: boolean | string | GatewayOptions | undefined;
   /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
   readonly errorHandler?: ErrorHandler | undefined;
 }
@@ -87,6 +94,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
   standby: true,
   properties: true,
   health: true,
+  gateway: true,
   errorHandler: true,
   credentialsSupplier: true,
   securityKeyFile: true,
@@ -97,6 +105,8 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** For a founder, the index of `self` in `peers`. */
   readonly memberId: number;
+  /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
+  readonly gatewayUrl: string | undefined;
   /**
    * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the
    * process unless you handle it.
@@ -120,9 +130,11 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   refuseUnknownOptions(options);
-  const { self = DEFAULT_ADDRESS, peers = [self], credentialsSupplier } = options;
+  const { self = DEFAULT_ADDRESS, peers = [self], gateway = false, credentialsSupplier } = options;
   const { errorHandler = (error) => console.error(consoleText(error)) } = options;
   const sources = sourcesOf(options, self, peers);
+  const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
+  let gatewayUrl: string | undefined;
   limitHeapGrowth();
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
@@ -137,6 +149,12 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const member = await startRestartable(() => [
     () => answerNodeProbes(options.health, sources),
     () => startMember(sources, errorHandler, launch),
+    ...plans.map((plan) => async () => {
+      const encodedCredentials = credentialsSupplier?.encodedCredentials();
+      const started = await startGateway({ plan, sources, encodedCredentials }, errorHandler);
+      gatewayUrl = started.url;
+      return started;
+    }),
   ]);
   const clients = new Set<ServiceClient<S>>();
   const close = async (): Promise<void> => {
@@ -144,9 +162,10 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     await closeInReverse([member]); // `closed` reports its error
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
-  const stored = () => storedMembers(sources.properties['aeron.cluster.dir'] as string);
+  const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
   return {
     memberId: stored().memberId,
+    gatewayUrl,
     // A new promise, so that a rejection counts as unhandled until the caller handles it.
     closed: member.closed.then(),
     async connect(more) {
@@ -162,16 +181,6 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     close,
     [Symbol.asyncDispose]: close,
   };
-}
-
-/** What the running member has in its record. Of the two copies, at most one is being written. */
-function storedMembers(directory: string): { readonly memberId: number; readonly peers: readonly string[] } {
-  const { memberId, configuration } =
-    readCopies(nodePlatform().files, directory).find((copy) => copy !== undefined) ?? {};
-  if (memberId === undefined || configuration === undefined) {
-    throw new AeronError('FILE_ACCESS', `the directory of the member has no intact record: path=${directory}`);
-  }
-  return { memberId, peers: configuration.members.map(({ endpoints }) => endpoints) };
 }
 
 /** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the relay needs from the sockets on one side, and from the cluster on the other. */
 
+import type { CallErrorCode, ClientHost } from '@aeron/services/internal';
+
 /** The client's end of a connection: a WebSocket, or a pipe to a client in this thread. */
 export interface Peer {
   /** The bytes that `send` has taken, and that have not left this process. */
@@ -9,6 +11,7 @@ export interface Peer {
   send(frame: Uint8Array): void;
   /** Stops the delivery of frames. Those that were read already may still come. */
   pause(): void;
+  /** It must not call the connection before it returns. */
   resume(): void;
   /** The relay has sent `refused`, and has forgotten the connection. What is buffered must be freed soon. */
   close(): void;
@@ -33,3 +36,35 @@ export interface Entrance {
    */
   accept(caller: string, peer: Peer): Connection;
 }
+
+/** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be repeated. */
+export interface Upstream {
+  /** Why no leader takes messages. Once it is defined, it stays so until `onLeader`. */
+  readonly obstacle: string | undefined;
+  readonly historyId: string | undefined;
+  /** The longest message that `offer` takes, in bytes. */
+  readonly maxRequestLength: number;
+  /** Asks for the session of a connection. The listener gets `onOpened` or `onClosed`. */
+  openSession(connectionId: number, caller: string): boolean;
+  closeSession(connectionId: number): boolean;
+  offer(sessionId: number, message: Uint8Array, isQuery: boolean): boolean;
+  close(): Promise<void>;
+}
+
+export interface UpstreamListener {
+  /**
+   * A leader takes messages. All that was sent before may be lost, and each session must be asked for again.
+   *
+   * @param ownSessionId that of the gateway, which has the rights of a member.
+   * @param isNewSession whether the relayed sessions have ended with the gateway's last one.
+   */
+  onLeader(ownSessionId: number, isNewSession: boolean): void;
+  onOpened(connectionId: number, sessionId: number): void;
+  onClosed(connectionId: number, code: CallErrorCode, message: string): void;
+  /** The leader has enough messages of this caller, or wants more again. */
+  onHeld(caller: string, isHeld: boolean): void;
+  /** @param message is valid only during the call. */
+  onAnswer(sessionId: number, message: Uint8Array): void;
+}
+
+export type RelayHost = Pick<ClientHost, 'nowMs' | 'randomInt32' | 'after' | 'report'>;

@@ -461,9 +461,25 @@ export const BUILT_IN_CALLS = {
     grows: [],
     work: 0,
   },
+  'aeron.follow': {
+    kind: 'query',
+    doc: 'Tells a gateway whether the caller may share a read with others. With `isReadAlike`, all callers that get the same audience from one leader may see the same messages.',
+    fields: { ...OF_TOPIC, from: START },
+    result: plain<{
+      readonly start: Place;
+      readonly end: Place;
+      readonly audience: number;
+      readonly isReadAlike: boolean;
+    }>(
+      '`{ start, end, audience, isReadAlike }`. `isReadAlike` is false if the code of the service decides what the caller sees',
+    ),
+    right: 'read',
+    grows: [],
+    work: 0,
+  },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over.',
+    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over. Otherwise `epoch` is 0, or an audience of `aeron.follow`, whose end fails a wait with `FENCED`.',
     fields: {
       ...OF_TOPIC,
       from: either(oneOf('last'), START),

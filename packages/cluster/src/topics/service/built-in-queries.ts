@@ -87,6 +87,17 @@ const HANDLERS: QueryHandlers = {
     return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
   },
 
+  'aeron.follow'({ topics, guard, origin }, { topic: name, from }) {
+    const topic = topics.get(name);
+    const audience = origin.at === 'leader' ? origin.readers.audienceOf(guard, topic) : 0;
+    return {
+      start: topics.readerOf(topic).locate(from),
+      end: topic.log.end,
+      audience,
+      isReadAlike: guard.isReadAlike(topic),
+    };
+  },
+
   'aeron.read'({ dependencies, topics, guard, origin }, input) {
     const { from, maxLength, only, reader, consumer, epoch } = input;
     const topic = topics.get(input.topic);

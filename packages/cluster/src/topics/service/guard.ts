@@ -121,9 +121,7 @@ export class Guard {
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
   filterOf(topic: Topic, only: readonly string[] | null, consumer: string | null): RecordFilter | undefined {
-    const { events, permissions } = this.#host.rules;
-    const isGuarded = permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
-    if (rootOf(topic).kind === 'messages' || (only === null && !isGuarded)) {
+    if (rootOf(topic).kind === 'messages' || (only === null && !this.#areEventsGuarded)) {
       return undefined;
     }
     return (record) => {
@@ -138,6 +136,20 @@ export class Guard {
       }
       return isAllowed;
     };
+  }
+
+  /** Whether only grants, lists and the owner decide who reads the topic, and all its readers see the same. */
+  isReadAlike(topic: Topic): boolean {
+    const { events, permissions } = this.#host.rules;
+    if (rootOf(topic).kind === 'messages') {
+      return !this.#isOpen && !permissions.has('*');
+    }
+    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded;
+  }
+
+  get #areEventsGuarded(): boolean {
+    const { events, permissions } = this.#host.rules;
+    return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
   }
 
   /** The key of a backup or a standby changes nothing, whatever it was granted. */

@@ -90,6 +90,12 @@ interface WaitFacts {
   readonly epoch: number | undefined;
 }
 
+/** The callers that may read a topic while these facts hold. */
+interface Audience extends Pick<WaitFacts, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
+  readonly id: number;
+  readonly isReadAlike: boolean;
+}
+
 /** Runs a query with the rights of its session. @returns undefined if `run` does, because the query waits. */
 export function attemptQuery(
   dependencies: TopicDependencies,
@@ -110,6 +116,8 @@ export class WaitingReaders {
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
   readonly #waiting = new Map<Topic, Map<string, Group>>();
+  readonly #audiences = new WeakMap<Topic, Audience>();
+  #lastAudienceId = 0;
 
   constructor(dependencies: TopicDependencies) {
     this.#dependencies = dependencies;
@@ -146,6 +154,24 @@ export class WaitingReaders {
     group.readers.add(reader);
     this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
     this.#serve(reader);
+  }
+
+  /** @returns an id that changes whenever a caller may have lost its right to read, unless code decides that. */
+  audienceOf(guard: Guard, topic: Topic): number {
+    const isReadAlike = guard.isReadAlike(topic);
+    const { rightsChangeCount } = this.#dependencies.state.topics;
+    const { settings, owner } = rootOf(topic);
+    const known = this.#audiences.get(topic);
+    if (
+      known?.settings === settings &&
+      known.owner === owner &&
+      known.isReadAlike === isReadAlike &&
+      known.rightsChangeCount === rightsChangeCount
+    ) {
+      return known.id;
+    }
+    this.#audiences.set(topic, { id: ++this.#lastAudienceId, settings, owner, isReadAlike, rightsChangeCount });
+    return this.#lastAudienceId;
   }
 
   stop(session: ClientSession, readerId: number): void {
@@ -275,6 +301,8 @@ export class WaitingReaders {
     }
     if (wait.consumer !== null) {
       activeConsumerOf(topic, wait.consumer, wait.epoch);
+    } else if (wait.epoch !== 0 && wait.epoch !== this.audienceOf(guard, topic)) {
+      reject('FENCED', `the rights on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`);
     }
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;

@@ -79,6 +79,7 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.topic': { topic: 'see', myDead: 'read or manage', theirDead: 'read or manage', ...EVENTS },
   'aeron.consumers': READING,
   'aeron.locate': READING,
+  'aeron.follow': READING,
   'aeron.read': { ...READING, ...SINGLE },
   'aeron.await': SINGLE,
   'aeron.receive': SHARED,

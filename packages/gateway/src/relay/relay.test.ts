@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+import { decodeControlFrame, encodeControlFrame, frameOf, MESSAGE_FRAME, type Place } from '@aeron/services/internal';
+import { encodeRecord } from '@aeron/services/wire/records';
+import fc from 'fast-check';
+import type { UpstreamListener } from './ports.ts';
+import { chooseEvicted, Relay } from './relay.ts';
+import { TopicTail } from './topic-tail.ts';
+
+/** A relay whose leader is the test. Each session has the id of its connection, counted from 1. */
+function start() {
+  const timers = new Set<() => void>();
+  const sent: string[] = [];
+  const upstream = {
+    obstacle: undefined as string | undefined,
+    hasRoom: true,
+    historyId: 'history',
+    maxRequestLength: 100_000,
+    openSession: () => true,
+    closeSession: () => true,
+    offer: (sessionId: number, [first]: Uint8Array) => upstream.hasRoom && sent.push(`${sessionId}:${first}`) > 0,
+    close: async () => undefined,
+  };
+  const after = (_: number, run: () => void) => timers.add(run) && (() => void timers.delete(run));
+  let leader!: UpstreamListener;
+  let lastId = 0;
+  const relay = new Relay({ nowMs: () => 0, randomInt32: () => 1, after, report: () => undefined }, (listener) => {
+    leader = listener;
+    return upstream;
+  });
+  expect(relay.obstacle).toBeUndefined();
+  leader.onLeader(0, true);
+  const connect = (caller: string) => {
+    const heard: string[] = [];
+    const peer = {
+      bufferedLength: 0,
+      send(frame: Uint8Array) {
+        const control = decodeControlFrame(frame);
+        peer.bufferedLength += frame.length;
+        heard.push(control?.type === 'refused' ? control.code : (control?.type ?? 'answer'));
+      },
+      pause: () => heard.push('pause'),
+      resume: () => heard.push('resume'),
+      close: () => heard.push('close'),
+    };
+    const connection = relay.accept(caller, peer);
+    const begin = (round: number) => connection.onFrame(encodeControlFrame({ type: 'begin', round }));
+    const send = (mark: number, length = 1) => connection.onFrame(frameOf(MESSAGE_FRAME, Buffer.alloc(length, mark)));
+    leader.onOpened(++lastId, lastId);
+    begin(1);
+    return { heard, begin, send };
+  };
+  const runTimers = (): void => [...timers].forEach((run) => void (timers.delete(run) && run()));
+  return { upstream, leader, sent, connect, runTimers };
+}
+
+it('drops the requests that a client has sent before it knew of the new leader', () => {
+  const { leader, sent, connect } = start();
+  const { begin, send } = connect('ann');
+  send(1);
+  leader.onLeader(0, false);
+  send(2);
+  leader.onOpened(1, 1);
+  begin(1);
+  send(3);
+  begin(2);
+  send(4);
+  expect(sent).toEqual(['1:1', '1:4']);
+});
+
+it('gives callers turns at a full stream, however many connections they have', () => {
+  const { upstream, sent, connect, runTimers } = start();
+  const clients = ['heavy', 'heavy', 'light'].map(connect);
+  upstream.hasRoom = false;
+  for (const { send } of clients) {
+    send(1, 70_000);
+    send(2, 70_000);
+  }
+  upstream.hasRoom = true;
+  runTimers();
+  expect(sent).toEqual(['1:1', '3:1', '2:1', '3:2', '1:2', '2:2']);
+  expect(clients[0]?.heard).toEqual(['ready', 'pause', 'pong', 'resume']);
+});
+
+it('tells a client once that the leader is away, and then sends it to another gateway', () => {
+  const { upstream, connect, runTimers } = start();
+  const { heard } = connect('ann');
+  upstream.obstacle = 'no leader';
+  Array.from({ length: 20 }, runTimers);
+  expect(heard).toEqual(['ready', 'away', 'UNAVAILABLE', 'close']);
+});
+
+it('refuses a request that the log would not take', () => {
+  const { sent, connect } = start();
+  const { heard, send } = connect('ann');
+  send(1, 100_001);
+  send(2);
+  expect([sent, heard]).toEqual([[], ['ready', 'INVALID_MESSAGE', 'close']]);
+});
+
+it('closes a connection whose unread answers keep growing', () => {
+  const { leader, connect } = start();
+  const { heard } = connect('ann');
+  Array.from({ length: 40 }, () => leader.onAnswer(1, new Uint8Array(1024 ** 2)));
+  expect(heard.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
+});
+
+it('evicts from the caller that holds most, although another has the largest connection', () => {
+  const many = [3, 4, 5, 6].map((heldLength) => ({ caller: 'many', heldLength }));
+  const all = [{ caller: 'one', heldLength: 8 }, ...many];
+  expect(chooseEvicted(all, 26)).toEqual([]);
+  expect(chooseEvicted(all, 16)).toEqual([many[3], many[2]]);
+});
+
+it('a tail gives each record once, from any place and in answers of any length', () => {
+  const recordOf = (offset: number) =>
+    encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(offset, offset), isPacked: false });
+  const batchCounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 });
+  const property = fc.property(batchCounts, fc.nat(), fc.nat(200), (counts, start, maxLength) => {
+    const places: Place[] = [{ offset: 0, fingerprint: 0 }];
+    const tail = new TopicTail({ offset: 0, fingerprint: 0 });
+    for (const [fingerprint, count] of counts.entries()) {
+      const { offset } = tail.end;
+      const offsets = Array.from({ length: count }, (_, index) => offset + index);
+      const runs = [{ offset, timeMs: 0, fingerprint, records: Buffer.concat(offsets.map(recordOf)) }];
+      places.push(...offsets.map((each) => ({ offset: each + 1, fingerprint })));
+      tail.add({ runs, start: tail.end, next: { offset: offset + count, fingerprint } }, 0);
+    }
+    for (let place = places[start % places.length] as Place; place.offset < tail.end.offset; ) {
+      const { runs = [], next = place } = tail.read(place, maxLength) ?? {};
+      const expected = places.slice(place.offset, next.offset).map(({ offset }) => recordOf(offset));
+      const records = Buffer.concat(runs.map((run) => run.records));
+      expect([runs[0]?.offset, records, next]).toEqual([place.offset, Buffer.concat(expected), places[next.offset]]);
+      expect(expected.length === 1 || records.length <= maxLength).toBe(true);
+      place = next;
+    }
+    tail.trim(Number.POSITIVE_INFINITY, 1);
+    expect([tail.length, tail.read(tail.end, 1)]).toEqual([0, undefined]);
+  });
+  fc.assert(property);
+});

@@ -1,0 +1,350 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Joins the connections of clients to their sessions in the cluster. It keeps nothing that matters: whatever it loses,
+ * the client sends again. It touches no socket and no clock itself, so it runs in simulations too. See ADR 280.
+ */
+
+import { AeronError } from '@aeron/base/internal';
+import {
+  ANSWER_FRAME,
+  answerFields,
+  BUILT_IN_CALLS,
+  type CallErrorCode,
+  type ControlFrame,
+  decode,
+  decodeControlFrame,
+  decodeRequest,
+  encode,
+  encodeControlFrame,
+  frameOf,
+  MAX_MESSAGE_LENGTH,
+  MESSAGE_FRAME,
+  mapOf,
+  type Outcome,
+  QUERY,
+  QUERY_FRAME,
+} from '@aeron/services/internal';
+import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './ports.ts';
+import { type Session, type SessionListener, Sessions } from './sessions.ts';
+import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';
+
+const MIB = 1024 ** 2;
+const REVIEW_INTERVAL_MS = 1000;
+const DRAIN_INTERVAL_MS = 5;
+/** A client hears of a missing leader after so many reviews, and is sent to try another gateway after the second. */
+const AWAY_REVIEW_COUNT = 3;
+const GIVE_UP_REVIEW_COUNT = 10;
+/** A client whose event loop is blocked stays connected for this long, as it does over UDP (ADR 271). */
+const SILENT_REVIEW_COUNT = 300;
+/** The relay reads no requests of a client that has left more than this of its answers unread. */
+const PAUSE_LENGTH = MIB;
+/** The memory for unread answers and unsent requests: of one connection, and of all. */
+const MAX_CONNECTION_LENGTH = 32 * MIB;
+const MAX_TOTAL_LENGTH = 128 * MIB;
+/** The memory of all is added up whenever it may have grown by this much. */
+const CHECK_LENGTH = 16 * MIB;
+/** A follower keeps its query, so a longer one goes to the leader as it is. */
+const MAX_FOLLOW_LENGTH = 1024;
+const MAX_TEXT_LENGTH = 1000;
+const READ_INPUT = mapOf(BUILT_IN_CALLS['aeron.read'].fields);
+const STOP_INPUT = mapOf(BUILT_IN_CALLS['aeron.stop'].fields);
+
+export class Relay implements Entrance {
+  readonly #host: RelayHost;
+  readonly #connect: (listener: UpstreamListener) => Upstream;
+  readonly #connections = new Set<RelayedConnection>();
+  #parts: RelayParts | undefined;
+  #cancelReview: (() => void) | undefined;
+  #uncheckedLength = 0;
+  #hasWarned = false;
+
+  /** @param connect is called for the first client, so a gateway that nobody uses costs the cluster nothing. */
+  constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
+    this.#host = host;
+    this.#connect = connect;
+  }
+
+  get obstacle(): string | undefined {
+    return this.#start().sessions.upstream.obstacle;
+  }
+
+  accept(caller: string, peer: Peer): Connection {
+    const connection = new RelayedConnection(this.#start(), caller, peer);
+    this.#connections.add(connection);
+    return connection;
+  }
+
+  /** Sends all clients away. Call it when nobody calls `accept` any more. */
+  async close(): Promise<void> {
+    this.#cancelReview?.();
+    this.#parts?.sessions.interrupt();
+    for (const connection of this.#connections) {
+      connection.onClosed('UNAVAILABLE', 'the gateway is ending');
+    }
+    await this.#parts?.sessions.upstream.close();
+  }
+
+  #start(): RelayParts {
+    if (this.#parts === undefined) {
+      const sessions = new Sessions(this.#host, this.#connect);
+      this.#parts = {
+        host: this.#host,
+        sessions,
+        reads: new SharedReads(sessions, this.#host),
+        onGrowth: (connection, length) => this.#onGrowth(connection, length),
+        onEnd: (connection) => this.#connections.delete(connection),
+      };
+      this.#review(this.#parts);
+    }
+    return this.#parts;
+  }
+
+  #review(parts: RelayParts): void {
+    const { obstacle } = parts.sessions.upstream;
+    this.#cancelReview = this.#host.after(REVIEW_INTERVAL_MS, () => this.#review(parts));
+    this.#hasWarned = false;
+    if (obstacle !== undefined) {
+      parts.sessions.interrupt();
+    }
+    parts.reads.review();
+    for (const connection of this.#connections) {
+      connection.review(obstacle);
+    }
+  }
+
+  #onGrowth(connection: RelayedConnection, length: number): void {
+    if (connection.heldLength > MAX_CONNECTION_LENGTH) {
+      this.#evict(connection);
+    }
+    this.#uncheckedLength += length;
+    if (this.#uncheckedLength > CHECK_LENGTH) {
+      this.#uncheckedLength = 0;
+      for (const each of chooseEvicted([...this.#connections], MAX_TOTAL_LENGTH)) {
+        this.#evict(each);
+      }
+    }
+  }
+
+  #evict(connection: RelayedConnection): void {
+    const { caller, heldLength } = connection;
+    const facts = `caller=${JSON.stringify(caller)} heldLength=${heldLength}`;
+    const text = `the gateway has closed a connection whose answers and requests took too much memory: ${facts}`;
+    connection.onClosed('LIMIT_REACHED', text);
+    if (!this.#hasWarned) {
+      this.#hasWarned = true;
+      this.#host.report(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    }
+  }
+}
+
+/** The connections that must go for the rest to fit: each is the largest one of the caller that holds most by then. */
+export function chooseEvicted<Holder extends { readonly caller: string; readonly heldLength: number }>(
+  connections: readonly Holder[],
+  maxLength: number,
+): Holder[] {
+  let excess = connections.reduce((sum, { heldLength }) => sum + heldLength, -maxLength);
+  if (excess <= 0) {
+    return [];
+  }
+  const sums = new Map<string, number>();
+  const ranked = connections
+    .toSorted((a, b) => a.heldLength - b.heldLength)
+    .map((connection) => {
+      const callerLength = (sums.get(connection.caller) ?? 0) + connection.heldLength;
+      sums.set(connection.caller, callerLength);
+      return { connection, callerLength };
+    });
+  const evicted: Holder[] = [];
+  for (const { connection } of ranked.sort((a, b) => b.callerLength - a.callerLength)) {
+    if (excess > 0) {
+      excess -= connection.heldLength;
+      evicted.push(connection);
+    }
+  }
+  return evicted;
+}
+
+interface RelayParts {
+  readonly host: RelayHost;
+  readonly sessions: Sessions;
+  readonly reads: SharedReads;
+  /** The connection may hold this many bytes more. The call may close it. */
+  onGrowth(connection: RelayedConnection, length: number): void;
+  onEnd(connection: RelayedConnection): void;
+}
+
+class RelayedConnection implements Connection, SessionListener, FollowerOwner {
+  readonly caller: string;
+  readonly session: Session;
+  readonly followers = new Map<number, Follower>();
+  readonly #parts: RelayParts;
+  readonly #peer: Peer;
+  /** `ready`: the client has been told of a round, and has not begun it yet. */
+  #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
+  #round = 0;
+  #maxRequestLength = 0;
+  #isPaused = false;
+  #awaitsDrain = false;
+  #leaderlessCount = 0;
+  #silentCount = 0;
+
+  constructor(parts: RelayParts, caller: string, peer: Peer) {
+    this.caller = caller;
+    this.#parts = parts;
+    this.#peer = peer;
+    this.session = parts.sessions.open(caller, this);
+  }
+
+  get heldLength(): number {
+    return this.#peer.bufferedLength + this.session.waitingLength;
+  }
+
+  onFrame(frame: Uint8Array): void {
+    this.#silentCount = 0;
+    if (frame[0] !== MESSAGE_FRAME && frame[0] !== QUERY_FRAME) {
+      this.#onControl(decodeControlFrame(frame));
+    } else if (this.#state === 'running') {
+      this.#onRequest(frame.subarray(1), frame[0] === QUERY_FRAME);
+    }
+  }
+
+  close(): void {
+    if (this.#state !== 'closed') {
+      this.#state = 'closed';
+      this.#parts.sessions.close(this.session);
+      this.#endFollowers();
+      this.#parts.onEnd(this);
+    }
+  }
+
+  review(obstacle: string | undefined): void {
+    if (this.#state === 'leaderless') {
+      const cause = obstacle?.slice(0, MAX_TEXT_LENGTH) ?? 'the leader has not answered the request for a session';
+      if (++this.#leaderlessCount === AWAY_REVIEW_COUNT) {
+        this.#send(encodeControlFrame({ type: 'away', cause }));
+      } else if (this.#leaderlessCount === GIVE_UP_REVIEW_COUNT) {
+        this.onClosed('UNAVAILABLE', cause);
+      }
+    } else if (this.session.waitingLength > 0) {
+      this.#send(encodeControlFrame({ type: 'pong' }));
+    } else if (++this.#silentCount > SILENT_REVIEW_COUNT) {
+      this.onClosed('UNAVAILABLE', `the client was silent: durationMs=${SILENT_REVIEW_COUNT * REVIEW_INTERVAL_MS}`);
+    }
+  }
+
+  onOpened(isNewSession: boolean): void {
+    const { historyId = null, maxRequestLength: upstreamLength } = this.#parts.sessions.upstream;
+    const maxRequestLength = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
+    this.#state = 'ready';
+    this.#leaderlessCount = 0;
+    this.#maxRequestLength = maxRequestLength;
+    this.#send(encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, historyId, maxRequestLength }));
+  }
+
+  onInterrupted(): void {
+    this.#state = 'leaderless';
+    this.#endFollowers();
+    this.#regulate();
+  }
+
+  onClosed(code: CallErrorCode, message: string): void {
+    if (this.#state !== 'closed') {
+      this.close();
+      this.#peer.send(encodeControlFrame({ type: 'refused', code, message }));
+      this.#peer.close();
+    }
+  }
+
+  onAnswer(message: Uint8Array): void {
+    this.#send(frameOf(ANSWER_FRAME, message));
+  }
+
+  onDrained(): void {
+    this.#regulate();
+  }
+
+  answer(requestId: number, outcome: Outcome): void {
+    this.onAnswer(encode(answerFields(requestId, outcome)));
+  }
+
+  #onControl(frame: ControlFrame | undefined): void {
+    if (frame?.type === 'ping') {
+      this.#send(encodeControlFrame({ type: 'pong' }));
+    } else if (frame?.type === 'begin' && frame.round === this.#round && this.#state === 'ready') {
+      this.#state = 'running';
+    }
+  }
+
+  #onRequest(message: Uint8Array, isQuery: boolean): void {
+    if (message.length > this.#maxRequestLength) {
+      const facts = `length=${message.length} maxRequestLength=${this.#maxRequestLength}`;
+      this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${facts}`);
+      return;
+    }
+    if (!(isQuery && this.#tryFollow(message))) {
+      this.#parts.sessions.send(this.session, message, isQuery);
+    }
+    if (this.session.waitingLength > 0) {
+      this.#parts.onGrowth(this, message.length);
+      this.#regulate();
+    }
+  }
+
+  /** @returns whether the gateway answers the query by itself. */
+  #tryFollow(message: Uint8Array): boolean {
+    const { reads } = this.#parts;
+    const request = message.length <= MAX_FOLLOW_LENGTH ? decodeRequest(decode(message)) : undefined;
+    if (request?.type !== QUERY) {
+      return false;
+    }
+    const { id, name, input } = request;
+    if (name === 'aeron.read' && READ_INPUT.accepts(input)) {
+      const { reader, consumer, from } = input;
+      const isFollowing = reader !== null && consumer === null && from !== 'last';
+      return isFollowing && reads.tryAdd(this, reader, id, { ...input, from });
+    }
+    const stopped = name === 'aeron.stop' && STOP_INPUT.accepts(input) ? this.followers.get(input.reader) : undefined;
+    if (stopped !== undefined) {
+      reads.end(stopped);
+    }
+    return false;
+  }
+
+  #endFollowers(): void {
+    for (const follower of this.followers.values()) {
+      this.#parts.reads.end(follower);
+    }
+  }
+
+  #send(frame: Uint8Array): void {
+    if (this.#state !== 'closed') {
+      this.#peer.send(frame);
+      this.#parts.onGrowth(this, frame.length);
+      this.#regulate();
+    }
+  }
+
+  /** Passes back pressure on to the client: from the leader, and from its own unread answers. */
+  #regulate(): void {
+    if (this.#state === 'closed') {
+      return;
+    }
+    const isCongested = this.#peer.bufferedLength > PAUSE_LENGTH;
+    if (isCongested && !this.#awaitsDrain) {
+      this.#awaitsDrain = true;
+      this.#parts.host.after(DRAIN_INTERVAL_MS, () => {
+        this.#awaitsDrain = false;
+        this.#regulate();
+      });
+    }
+    const isPaused = isCongested || this.session.waitingLength > 0;
+    if (isPaused !== this.#isPaused) {
+      this.#isPaused = isPaused;
+      if (isPaused) {
+        this.#peer.pause();
+      } else {
+        this.#peer.resume();
+      }
+    }
+  }
+}

@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The sessions of a gateway, which share one stream to the leader. When that is full, the callers take turns, and so
+ * do the sessions of each caller.
+ */
+
+import {
+  type BuiltInQuery,
+  type CallErrorCode,
+  type CallInput,
+  decode,
+  decodeAnswer,
+  encode,
+  type Outcome,
+  QUERY,
+  requestFields,
+} from '@aeron/services/internal';
+import type { RelayHost, Upstream, UpstreamListener } from './ports.ts';
+
+const RETRY_DELAY_MS = 1;
+/** A caller sends about this many bytes in its turn. */
+const TURN_LENGTH = 64 * 1024;
+/** What a message that waits takes on the heap besides its bytes. */
+const WAITING_OVERHEAD_LENGTH = 256;
+/**
+ * A caller sends at most this many messages in one period. The leader must keep those that it can't admit, and its
+ * request to hold the caller back takes some time.
+ */
+const PERIOD_MESSAGE_COUNT = 256;
+const PERIOD_MS = 4;
+/** The ids of the gateway's own queries begin here. In an answer, MessagePack marks them as 64 bits long. */
+const FIRST_OWN_ID = 2 ** 52;
+const UINT_64 = 0xcf;
+
+export interface SessionListener {
+  /** The session has reached a leader. */
+  onOpened(isNew: boolean): void;
+  /** The leader is lost, and with it all that the session has sent without an answer. */
+  onInterrupted(): void;
+  onClosed(code: CallErrorCode, message: string): void;
+  /** @param message is valid only during the call. */
+  onAnswer(message: Uint8Array): void;
+  /** No message of the session waits any more. */
+  onDrained(): void;
+}
+
+/** The sessions of one caller. */
+class Line {
+  readonly caller: string;
+  /** Those in which a message waits, in the order of their turns. */
+  readonly busy = new Set<Session>();
+  sessionCount = 0;
+  periodEndMs = 0;
+  periodCount = 0;
+
+  constructor(caller: string) {
+    this.caller = caller;
+  }
+}
+
+export interface Session {
+  readonly connectionId: number;
+  readonly line: Line;
+  /** The gateway's own session has none. */
+  readonly listener: SessionListener | undefined;
+  readonly waiting: { readonly message: Uint8Array; readonly isQuery: boolean }[];
+  /** The memory that those take, in bytes. */
+  waitingLength: number;
+  /** Undefined until the present leader has named it. */
+  id: number | undefined;
+  lastId: number | undefined;
+}
+
+export class Sessions implements UpstreamListener {
+  /** It has the rights of a member, so it carries nothing that a client has sent. */
+  readonly own: Session;
+  readonly upstream: Upstream;
+  readonly #host: RelayHost;
+  readonly #byConnection = new Map<number, Session>();
+  readonly #byId = new Map<number, Session>();
+  readonly #lines = new Map<string, Line>();
+  readonly #busyLines = new Set<Line>();
+  readonly #heldCallers = new Set<string>();
+  /** The connections whose request to open or to close has not been sent. */
+  readonly #unannounced = new Set<number>();
+  readonly #asked = new Map<number, { readonly session: Session; readonly onOutcome: (outcome: Outcome) => void }>();
+  #nextConnectionId = 0;
+  #cancelRetry: (() => void) | undefined;
+
+  /** @param connect must not call its listener before it returns. */
+  constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
+    this.#host = host;
+    this.own = this.#newSession('', undefined);
+    this.upstream = connect(this);
+  }
+
+  open(caller: string, listener: SessionListener): Session {
+    const session = this.#newSession(caller, listener);
+    this.#byConnection.set(session.connectionId, session);
+    this.#announce(session.connectionId);
+    return session;
+  }
+
+  /** Messages that still wait are dropped. */
+  close(session: Session): void {
+    const { connectionId, line } = session;
+    if (this.#byConnection.delete(connectionId)) {
+      this.#detach(session);
+      this.#announce(connectionId);
+      if (--line.sessionCount === 0) {
+        this.#lines.delete(line.caller);
+      }
+    }
+  }
+
+  /** Sends the message now or later, unless the session has no leader. */
+  send(session: Session, message: Uint8Array, isQuery: boolean): void {
+    const { line } = session;
+    if (session.id === undefined || (line.busy.size === 0 && this.#offer(session, message, isQuery) === 'sent')) {
+      return;
+    }
+    session.waiting.push({ message, isQuery });
+    session.waitingLength += WAITING_OVERHEAD_LENGTH + message.length;
+    line.busy.add(session);
+    this.#busyLines.add(line);
+    this.#retrySoon();
+  }
+
+  /**
+   * Sends a query of the gateway itself, with the rights of the session. Its id is random, or the client of the session
+   * could forge the answer by a call with the same id.
+   *
+   * @returns a function that ends the wait. The owner of the session must call it if the session ends first.
+   */
+  ask<Name extends BuiltInQuery>(
+    session: Session,
+    name: Name,
+    input: CallInput<Name>,
+    onOutcome?: (outcome: Outcome) => void,
+  ): () => void {
+    const id = this.newOwnId();
+    if (onOutcome !== undefined) {
+      this.#asked.set(id, { session, onOutcome });
+    }
+    this.send(session, encode(requestFields({ type: QUERY, id, name, traceparent: undefined, input })).slice(), true);
+    return () => void this.#asked.delete(id);
+  }
+
+  /** An id for a query or a reader, which no client can guess. */
+  newOwnId(): number {
+    return FIRST_OWN_ID + (this.#host.randomInt32() >>> 12) * 2 ** 32 + (this.#host.randomInt32() >>> 0);
+  }
+
+  /** The leader is lost. Nothing is sent until `onLeader`. */
+  interrupt(): void {
+    const opened = [...this.#byId.values()];
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
+    this.#heldCallers.clear();
+    this.#unannounced.clear();
+    for (const session of opened) {
+      this.#detach(session);
+    }
+    for (const { listener } of opened) {
+      listener?.onInterrupted();
+    }
+  }
+
+  onLeader(ownSessionId: number, isNewSession: boolean): void {
+    this.interrupt();
+    this.own.id = ownSessionId;
+    this.#byId.set(ownSessionId, this.own);
+    for (const session of this.#byConnection.values()) {
+      session.lastId = isNewSession ? undefined : session.lastId;
+      this.#unannounced.add(session.connectionId);
+    }
+    this.#sendAnnouncements();
+  }
+
+  onOpened(connectionId: number, sessionId: number): void {
+    const session = this.#byConnection.get(connectionId);
+    if (session !== undefined && this.own.id !== undefined) {
+      const isNew = session.lastId !== sessionId;
+      session.id = sessionId;
+      session.lastId = sessionId;
+      this.#byId.set(sessionId, session);
+      session.listener?.onOpened(isNew);
+    }
+  }
+
+  onClosed(connectionId: number, code: CallErrorCode, message: string): void {
+    this.#byConnection.get(connectionId)?.listener?.onClosed(code, message);
+  }
+
+  onHeld(caller: string, isHeld: boolean): void {
+    if (isHeld) {
+      this.#heldCallers.add(caller);
+    } else {
+      this.#heldCallers.delete(caller);
+      this.#sendWaiting();
+    }
+  }
+
+  onAnswer(sessionId: number, message: Uint8Array): void {
+    const session = this.#byId.get(sessionId);
+    // The bytes in the outcome are views, and may be kept.
+    const answer = message[1] === UINT_64 ? decodeAnswer(decode(new Uint8Array(message))) : undefined;
+    if (answer === undefined || answer.id < FIRST_OWN_ID) {
+      session?.listener?.onAnswer(message);
+      return;
+    }
+    const asked = this.#asked.get(answer.id);
+    if (asked !== undefined && asked.session === session) {
+      this.#asked.delete(answer.id);
+      asked.onOutcome(answer.outcome);
+    }
+  }
+
+  #newSession(caller: string, listener: SessionListener | undefined): Session {
+    const line = this.#lines.get(caller) ?? new Line(caller);
+    line.sessionCount++;
+    this.#lines.set(caller, line);
+    const connectionId = this.#nextConnectionId++;
+    return { connectionId, line, listener, waiting: [], waitingLength: 0, id: undefined, lastId: undefined };
+  }
+
+  #detach(session: Session): void {
+    if (session.id !== undefined) {
+      this.#byId.delete(session.id);
+      session.id = undefined;
+    }
+    session.waiting.length = 0;
+    session.waitingLength = 0;
+    session.line.busy.delete(session);
+    if (session.line.busy.size === 0) {
+      this.#busyLines.delete(session.line);
+    }
+  }
+
+  /** A new leader closes the sessions that nobody asks for, so without a leader there is nothing to remember. */
+  #announce(connectionId: number): void {
+    if (this.own.id !== undefined) {
+      this.#unannounced.add(connectionId);
+      this.#sendAnnouncements();
+    }
+  }
+
+  #sendAnnouncements(): void {
+    const { upstream } = this;
+    for (const connectionId of this.#unannounced) {
+      const caller = this.#byConnection.get(connectionId)?.line.caller;
+      if (!(caller === undefined ? upstream.closeSession(connectionId) : upstream.openSession(connectionId, caller))) {
+        this.#retrySoon();
+        return;
+      }
+      this.#unannounced.delete(connectionId);
+    }
+  }
+
+  #retrySoon(): void {
+    this.#cancelRetry ??= this.#host.after(RETRY_DELAY_MS, () => {
+      this.#cancelRetry = undefined;
+      this.#sendAnnouncements();
+      this.#sendWaiting();
+    });
+  }
+
+  /** A line that has sent something goes to the end, where this loop meets it again. */
+  #sendWaiting(): void {
+    for (const line of this.#busyLines) {
+      if (this.#takeTurn(line) > 0 && this.#busyLines.delete(line) && line.busy.size > 0) {
+        this.#busyLines.add(line);
+      }
+    }
+  }
+
+  /** @returns the length of what the caller has sent. */
+  #takeTurn(line: Line): number {
+    let sentLength = 0;
+    for (const session of line.busy) {
+      const [first] = session.waiting;
+      if (first === undefined || sentLength >= TURN_LENGTH) {
+        break;
+      }
+      const result = this.#offer(session, first.message, first.isQuery);
+      if (result !== 'sent') {
+        if (result === 'later') {
+          this.#retrySoon();
+        }
+        break;
+      }
+      const length = WAITING_OVERHEAD_LENGTH + first.message.length;
+      sentLength += length;
+      session.waitingLength -= length;
+      session.waiting.shift();
+      line.busy.delete(session);
+      if (session.waiting.length > 0) {
+        line.busy.add(session);
+      } else {
+        session.listener?.onDrained();
+      }
+    }
+    return sentLength;
+  }
+
+  #offer({ id, line }: Session, message: Uint8Array, isQuery: boolean): 'sent' | 'later' | 'held' {
+    if (id === undefined || this.#heldCallers.has(line.caller)) {
+      return 'held';
+    }
+    const nowMs = this.#host.nowMs();
+    if (nowMs >= line.periodEndMs) {
+      line.periodEndMs = nowMs + PERIOD_MS;
+      line.periodCount = 0;
+    }
+    if (line.periodCount === PERIOD_MESSAGE_COUNT || !this.upstream.offer(id, message, isQuery)) {
+      return 'later';
+    }
+    line.periodCount++;
+    return 'sent';
+  }
+}

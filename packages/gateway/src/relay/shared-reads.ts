@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Serves the loops that follow a topic, so that those with equal rights cost the cluster one read. See ADR 282.
+ *
+ * Each follower first asks `aeron.follow` in its own session. The leader checks its right, and names its audience. The
+ * read for an audience fails as soon as a right may have changed, and then all its followers ask again. A follower
+ * that is behind the shared tail reads in its own session.
+ */
+
+import {
+  type CallInput,
+  type CallResult,
+  type Failure,
+  failure,
+  type Outcome,
+  type Place,
+  READ_RESULT,
+  type ReadResult,
+  type Start,
+} from '@aeron/services/internal';
+import type { RelayHost } from './ports.ts';
+import type { Session, Sessions } from './sessions.ts';
+import { TopicTail } from './topic-tail.ts';
+
+const KIB = 1024;
+const MIB = 1024 ** 2;
+/** As many as the leader takes. */
+const MAX_REQUESTS_PER_FOLLOWER = 8;
+/** Further loops go to the leader as they are, which counts them for the share of their caller. */
+const MAX_FOLLOWER_COUNT = 100_000;
+const MAX_CALLER_FOLLOWER_COUNT = 20_000;
+const MAX_READ_LENGTH = 256 * KIB;
+const MIN_READ_LENGTH = 4 * KIB;
+/** One answer for each follower of a caller, or of a shared read, takes about this much together. */
+const ANSWERS_LENGTH = 16 * MIB;
+/** The memory of all tails, and the time for which a tail keeps a message. */
+const TAILS_LENGTH = 32 * MIB;
+const TAIL_AGE_MS = 3000;
+/** After so many answers in a row, the sockets of all other clients get a turn. */
+const TURN_ANSWER_COUNT = 256;
+
+export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxLength' | 'only'> & { readonly from: Start };
+
+/** The connection of a follower. */
+export interface FollowerOwner {
+  readonly session: Session;
+  /** Its followers, by the ids that the client has given them. */
+  readonly followers: Map<number, Follower>;
+  /** It may close the connection. */
+  answer(requestId: number, outcome: Outcome): void;
+}
+
+/** One loop of a client. */
+export interface Follower {
+  readonly id: number;
+  readonly owner: FollowerOwner;
+  readonly input: FollowInput;
+  /** The requests that wait, oldest first. */
+  readonly requestIds: number[];
+  /** Where its last answer has ended. Undefined until the leader has found its start. */
+  place: Place | undefined;
+  shared: SharedRead | undefined;
+  /** Set while it waits for a query in its own session. */
+  cancelQuery: (() => void) | undefined;
+}
+
+interface SharedRead {
+  readonly key: string;
+  readonly audience: number;
+  /** Set if only one caller may follow. The read then borrows a session of that caller. */
+  readonly caller: string | undefined;
+  readonly followers: Set<Follower>;
+  /** Those that wait at the end of the tail. */
+  readonly waiting: Set<Follower>;
+  tail: TopicTail;
+  /** The reader on the leader, which goes on where the tail ends. */
+  reader: { readonly id: number; readonly session: Session } | undefined;
+  cancelQuery: (() => void) | undefined;
+}
+
+export class SharedReads {
+  readonly #sessions: Sessions;
+  readonly #host: RelayHost;
+  readonly #reads = new Map<string, SharedRead>();
+  /** The followers that may be able to go on. */
+  readonly #due = new Set<Follower>();
+  readonly #callerCounts = new WeakMap<Session['line'], number>();
+  #followerCount = 0;
+  #hasNextTurn = false;
+
+  constructor(sessions: Sessions, host: RelayHost) {
+    this.#sessions = sessions;
+    this.#host = host;
+  }
+
+  /** Takes a read that waits for messages. @returns false if the leader must serve it. */
+  tryAdd(owner: FollowerOwner, id: number, requestId: number, input: FollowInput): boolean {
+    let follower = owner.followers.get(id);
+    if (follower === undefined) {
+      if (this.#followerCount >= MAX_FOLLOWER_COUNT || this.#countOf(owner) >= MAX_CALLER_FOLLOWER_COUNT) {
+        return false;
+      }
+      follower = { id, owner, input, requestIds: [], place: undefined, shared: undefined, cancelQuery: undefined };
+      owner.followers.set(id, follower);
+      this.#count(owner, 1);
+    }
+    if (follower.requestIds.length === MAX_REQUESTS_PER_FOLLOWER) {
+      const text = `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_FOLLOWER}`;
+      owner.answer(requestId, failure('LIMIT_REACHED', text));
+    } else {
+      follower.requestIds.push(requestId);
+      this.#advance(follower);
+    }
+    return true;
+  }
+
+  /** Forgets a follower. @param outcome the answer to the requests that wait. */
+  end(follower: Follower, outcome?: Failure): void {
+    const { owner } = follower;
+    const requestIds = follower.requestIds.splice(0);
+    if (owner.followers.delete(follower.id)) {
+      this.#count(owner, -1);
+      follower.cancelQuery?.();
+      this.#leave(follower);
+    }
+    if (outcome !== undefined) {
+      for (const requestId of requestIds) {
+        owner.answer(requestId, outcome);
+      }
+    }
+  }
+
+  /** Call it about once a second. */
+  review(): void {
+    for (const { tail } of this.#reads.values()) {
+      this.#trim(tail);
+    }
+  }
+
+  /** Answers as many requests as the tail has messages for, and asks the leader for what is missing. */
+  #advance(follower: Follower): void {
+    while (follower.requestIds.length > 0 && follower.cancelQuery === undefined) {
+      const { place, shared } = follower;
+      if (place === undefined || shared === undefined) {
+        this.#askToFollow(follower);
+      } else if (place.offset >= shared.tail.end.offset) {
+        shared.waiting.add(follower);
+        this.#fetch(shared, follower, place);
+        return;
+      } else {
+        const sharingCount = Math.max(shared.followers.size, this.#countOf(follower.owner));
+        const maxLength = Math.min(follower.input.maxLength, readLengthFor(sharingCount));
+        const result = shared.tail.read(place, maxLength);
+        if (result === undefined) {
+          this.#readAlone(follower, place, maxLength);
+        } else {
+          this.#deliver(follower, result);
+        }
+      }
+    }
+  }
+
+  #deliver(follower: Follower, result: ReadResult): void {
+    const requestId = follower.requestIds.shift();
+    if (requestId !== undefined) {
+      follower.place = result.next;
+      follower.owner.answer(requestId, { code: null, result: READ_RESULT.pack(result) });
+    }
+  }
+
+  #askToFollow(follower: Follower): void {
+    const { topic, from, only } = follower.input;
+    this.#askFor(follower, 'aeron.follow', { topic, from: follower.place ?? from }, (result) => {
+      const { start, end, audience, isReadAlike } = result as CallResult<'aeron.follow'>;
+      // A filter is work for the leader, so it takes the turn of the caller that wants it.
+      const caller = isReadAlike && only === null ? undefined : follower.owner.session.line.caller;
+      const key = JSON.stringify([topic, audience, caller, only]);
+      const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, end);
+      this.#reads.set(key, shared);
+      shared.followers.add(follower);
+      follower.shared = shared;
+      follower.place = start;
+    });
+  }
+
+  #readAlone(follower: Follower, from: Place, maxLength: number): void {
+    const { topic, only } = follower.input;
+    const input = { topic, from, maxLength, only, reader: null, consumer: null, epoch: 0 };
+    this.#askFor(follower, 'aeron.read', input, (fields) => {
+      const result = READ_RESULT.unpack(fields);
+      if (result.next.offset > from.offset) {
+        this.#deliver(follower, result);
+      } else if (follower.shared !== undefined) {
+        this.#dissolve(follower.shared); // its tail is that of a deleted topic with this name
+      }
+    });
+  }
+
+  #askFor<Name extends 'aeron.follow' | 'aeron.read'>(
+    follower: Follower,
+    name: Name,
+    input: CallInput<Name>,
+    onResult: (result: unknown) => void,
+  ): void {
+    follower.cancelQuery = this.#sessions.ask(follower.owner.session, name, input, (outcome) => {
+      follower.cancelQuery = undefined;
+      if (outcome.code === null) {
+        onResult(outcome.result);
+        this.#advance(follower);
+      } else {
+        this.end(follower, outcome);
+      }
+    });
+  }
+
+  /** A shared read asks only while a follower waits, so slow followers cause no work. */
+  #fetch(shared: SharedRead, { input: { topic, only }, owner }: Follower, from: Place): void {
+    if (shared.cancelQuery !== undefined) {
+      return;
+    }
+    if (from.offset > shared.tail.end.offset) {
+      this.#stopReader(shared);
+      shared.tail = new TopicTail(from);
+    }
+    const { audience, caller, tail } = shared;
+    const sessions = this.#sessions;
+    shared.reader ??= { id: sessions.newOwnId(), session: caller === undefined ? sessions.own : owner.session };
+    const { id: reader, session } = shared.reader;
+    const maxLength = readLengthFor(this.#reads.size);
+    const input = { topic, from: tail.end, maxLength, only, reader, consumer: null, epoch: audience };
+    shared.cancelQuery = sessions.ask(session, 'aeron.read', input, (outcome) => {
+      shared.cancelQuery = undefined;
+      if (outcome.code === null) {
+        this.#trim(tail);
+        tail.add(READ_RESULT.unpack(outcome.result), this.#host.nowMs());
+        this.#wake(shared);
+      } else {
+        this.#onFailure(shared, outcome);
+      }
+    });
+  }
+
+  /** What is about rights may not apply to each follower, so they find that out in their own sessions. */
+  #onFailure(shared: SharedRead, outcome: Failure): void {
+    const isAboutRights = outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
+    const failed = [...shared.waiting].filter(({ place }) => place?.offset === shared.tail.end.offset);
+    for (const follower of isAboutRights ? [] : failed) {
+      this.end(follower, outcome);
+    }
+    this.#dissolve(shared);
+  }
+
+  #dissolve(shared: SharedRead): void {
+    this.#stopReader(shared);
+    this.#reads.delete(shared.key);
+    for (const follower of shared.followers) {
+      follower.shared = undefined;
+    }
+    this.#wake(shared, { isLater: true });
+  }
+
+  #leave(follower: Follower): void {
+    const { shared, owner } = follower;
+    follower.shared = undefined;
+    shared?.followers.delete(follower);
+    shared?.waiting.delete(follower);
+    if (shared?.followers.size === 0) {
+      this.#dissolve(shared);
+    } else if (shared?.reader?.session === owner.session) {
+      this.#stopReader(shared);
+      this.#wake(shared, { isLater: true });
+    }
+  }
+
+  #stopReader(shared: SharedRead): void {
+    const { reader } = shared;
+    shared.cancelQuery?.();
+    shared.cancelQuery = undefined;
+    shared.reader = undefined;
+    if (reader !== undefined) {
+      this.#sessions.ask(reader.session, 'aeron.stop', { reader: reader.id });
+    }
+  }
+
+  /** @param isLater is for callers that are in the middle of ending several followers. */
+  #wake({ waiting }: SharedRead, { isLater = false } = {}): void {
+    let count = 0;
+    const woken = [...waiting];
+    waiting.clear();
+    for (const follower of woken) {
+      if (isLater || ++count > TURN_ANSWER_COUNT) {
+        this.#due.add(follower);
+      } else {
+        this.#advance(follower);
+      }
+    }
+    this.#planTurn();
+  }
+
+  #planTurn(): void {
+    if (this.#due.size > 0 && !this.#hasNextTurn) {
+      this.#hasNextTurn = true;
+      this.#host.after(0, () => this.#takeTurn());
+    }
+  }
+
+  #takeTurn(): void {
+    let count = 0;
+    this.#hasNextTurn = false;
+    for (const follower of this.#due) {
+      if (++count > TURN_ANSWER_COUNT) {
+        break;
+      }
+      this.#due.delete(follower);
+      this.#advance(follower);
+    }
+    this.#planTurn();
+  }
+
+  #trim(tail: TopicTail): void {
+    tail.trim(TAILS_LENGTH / this.#reads.size, this.#host.nowMs() - TAIL_AGE_MS);
+  }
+
+  #countOf({ session }: FollowerOwner): number {
+    return this.#callerCounts.get(session.line) ?? 0;
+  }
+
+  #count(owner: FollowerOwner, change: number): void {
+    this.#callerCounts.set(owner.session.line, this.#countOf(owner) + change);
+    this.#followerCount += change;
+  }
+}
+
+function newSharedRead(name: Pick<SharedRead, 'key' | 'audience' | 'caller'>, end: Place): SharedRead {
+  const tail = new TopicTail(end);
+  return { ...name, tail, followers: new Set(), waiting: new Set(), reader: undefined, cancelQuery: undefined };
+}
+
+function readLengthFor(sharingCount: number): number {
+  return Math.max(MIN_READ_LENGTH, Math.min(MAX_READ_LENGTH, Math.floor(ANSWERS_LENGTH / sharingCount)));
+}
