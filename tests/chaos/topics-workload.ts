@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { connect } from '@aeron/topics';
+import { connect, type TopicClient } from '@aeron/topics';
 import { requireCorrect } from '../support/topics/checker.ts';
 import { TopicWorkload, type WorkloadPlan } from '../support/topics/workload.ts';
 import { CLUSTER_PROGRAMS } from './faults.ts';
@@ -75,7 +75,7 @@ export class TopicsWorkload implements Workload {
         note,
         connect: () => connect({ peers: this.#peers, aeronDirectoryName, errorHandler }),
         // The connection ends under the loops, which can report nothing any more.
-        crash: (client) => void client.cluster.close(),
+        crash: (client: TopicClient) => void client.cluster.close(),
       },
       PLAN,
     );

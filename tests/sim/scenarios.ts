@@ -6,7 +6,7 @@ import { StorageSimulation } from './archive/storage-simulation.ts';
 import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
 import { StorageRun } from './cluster-nodes/storage/storage-run.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
-import { TopicsRun } from './cluster-nodes/topics/topics-run.ts';
+import { chooseTopicsPlan, TopicsRun } from './cluster-nodes/topics/topics-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
 import { RightsRun } from './hostile/rights-run.ts';
@@ -27,6 +27,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   'cluster-nodes': (seed) => new SwarmRun(seed),
   'cluster-operator': (seed) => new OperatorRun(seed),
   topics: (seed) => new TopicsRun(seed),
+  gateways: (seed) => new TopicsRun(seed, { ...chooseTopicsPlan(seed), hasGateways: true }),
   storage: (seed) => new StorageRun(seed),
   rights: (seed) => new RightsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),

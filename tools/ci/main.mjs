@@ -36,11 +36,12 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,rights,storage,topics,udp-secure --seeds 10 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,storage,topics,udp-secure --seeds 10 --workers 2',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
   background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 9'),
+  background('simulated-gateways', 'npm run sim -- --scenario gateways --seeds 1'),
   background('simulated-storage', 'npm run sim -- --scenario storage --first 17 --seeds 3'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
@@ -74,10 +75,11 @@ const NIGHTLY_STEPS = [
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
   ['simulated-rights', 'npm run sim -- --scenario rights --first random --minutes 10 --workers 2'],
   ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
+  ['simulated-gateways', 'npm run sim -- --scenario gateways --first random --minutes 15 --workers 2'],
   ['simulated-storage', 'npm run sim -- --scenario storage --first random --minutes 20 --workers 2'],
   [
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,rights,storage,topics --first random --minutes 6 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,gateways,rights,storage,topics --first random --minutes 6 --workers 2',
   ],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
@@ -98,6 +100,7 @@ const NIGHTLY_STEPS = [
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],
   ['chaos-topics', 'npm run chaos -- --workload topics --minutes 10'],
+  ['chaos-gateways', 'npm run chaos -- --workload gateways --minutes 10'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
   ['soak', 'npm run soak -- --minutes 10'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));

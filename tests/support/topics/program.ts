@@ -18,6 +18,9 @@ import {
   type TopicPlan,
 } from './history.ts';
 
+/** A client over either transport. */
+export type WorkloadClient = Pick<TopicClient, 'topic' | 'close'>;
+
 const KEY_COUNT = 40;
 /** One call of this many is a message at which each worker fails. */
 const POISON_PERIOD = 97;
@@ -52,7 +55,7 @@ export interface Scene {
   now(): Moment;
   sleep(durationMs: number): Promise<void>;
   /** Stops the event loop of a client. Undefined where all programs share one. @returns what lets it go on. */
-  readonly block: ((client: TopicClient) => () => void) | undefined;
+  readonly block: ((client: WorkloadClient) => () => void) | undefined;
   /** Goes on at the oldest message, as the error of a gap advises. */
   reset(consumer: Consumer, reset: Reset): Promise<void>;
 }
@@ -93,7 +96,7 @@ export async function publish(
 
 export class Program {
   readonly id: number;
-  readonly client: TopicClient;
+  readonly client: WorkloadClient;
   readonly #scene: Scene;
   readonly #random: SeededRandom;
   readonly #abort = new AbortController();
@@ -105,7 +108,7 @@ export class Program {
   #blocked: Promise<void> | undefined;
 
   /** @param crash must call `end` at once. */
-  constructor(scene: Scene, id: number, client: TopicClient, crash: () => void) {
+  constructor(scene: Scene, id: number, client: WorkloadClient, crash: () => void) {
     this.#crash = crash;
     this.#scene = scene;
     this.#random = scene.random.fork();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Programs that use topics, and come, crash and go. The simulation and the chaos run both drive it. See ADR 244. */
 import type { SeededRandom } from '@aeron/core/testing';
-import type { CallError, StandbyTopicClient, Topic, TopicClient } from '@aeron/topics';
+import type { CallError, StandbyTopicClient, Topic } from '@aeron/topics';
 import { laggardsOf } from './checker.ts';
 import {
   type Consumer,
@@ -14,7 +14,7 @@ import {
   SICK_KEYS,
   type TopicPlan,
 } from './history.ts';
-import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS } from './program.ts';
+import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS, type WorkloadClient } from './program.ts';
 
 const POLL_MS = 200;
 const WITHOUT_END = { timeoutMs: Number.POSITIVE_INFINITY };
@@ -29,10 +29,10 @@ export interface WorkloadDependencies {
   nowMs(): number;
   sleep(durationMs: number): Promise<void>;
   note(text: string): void;
-  connect(): Promise<TopicClient>;
+  connect(): Promise<WorkloadClient>;
   connectStandby?: (() => Promise<StandbyTopicClient>) | undefined;
   /** Ends a client without a word to the cluster about its loops. */
-  crash(client: TopicClient): void;
+  crash(client: WorkloadClient): void;
   readonly block?: Scene['block'];
 }
 

@@ -191,7 +191,7 @@ async function besidePrograms(site: Site, connect: () => Promise<Client>, run: (
       clients.push(client);
       return client;
     },
-    crash,
+    crash: (client: Client) => crash(client),
   };
   const workload = new TopicWorkload(dependencies, PROGRAMS);
   await workload.start();

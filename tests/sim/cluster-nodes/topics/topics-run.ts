@@ -9,7 +9,9 @@ import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/te
 import { type TopicClient, topicService } from '@aeron/topics';
 import { requireCorrect } from '../../../support/topics/checker.ts';
 import type { History, TopicPlan } from '../../../support/topics/history.ts';
+import type { WorkloadClient } from '../../../support/topics/program.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
+import { Gateways } from '../../gateway/gateways.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { FAULT_KINDS, type FaultKind } from '../swarm/faults.ts';
@@ -28,7 +30,7 @@ const FILE_FAULTS: readonly FaultKind[] = ['flip', 'flip-while-running', 'cut', 
 /** A process runs one seed at a time. */
 const memory = new MemoryPool();
 
-function chooseTopicsPlan(seed: number): TopicsPlan {
+export function chooseTopicsPlan(seed: number): TopicsPlan {
   const random = new SeededRandom(-seed);
   const nodes = random.pick([1, 3, 3, 3, 3]);
   return {
@@ -93,20 +95,24 @@ export class TopicsRun implements SimulatedRun {
     const { entryCount, virtualMs } = await simulateService(options, ({ cluster, connect, connectStandby }) => {
       const { clock } = cluster.world.platform('clients');
       const standby = plan.hasStandby ? cluster.addNode({ standby: true }) : undefined;
+      const gateways = new Gateways(cluster, plan.hasGateways ? 2 : 0);
+      const platformOf = (client: WorkloadClient) =>
+        gateways.platforms.get(client) ?? ((client as TopicClient).cluster.config.platform as SimulatedPlatform);
       const dependencies = {
         random: cluster.random,
         nowMs: () => clock.epochMs(),
         sleep: (durationMs: number) => cluster.advance(Math.max(1, durationMs)),
         note: (text: string) => cluster.note(text),
-        connect: () => connect(),
+        connect: () => (plan.hasGateways ? gateways.connect(topicService) : connect()),
         connectStandby: standby && (() => connectStandby(standby)),
-        crash: (client: TopicClient) => (client.cluster.config.platform as SimulatedPlatform).crash(),
-        block: (client: TopicClient) => (client.cluster.config.platform as SimulatedPlatform).block(),
+        crash: (client: WorkloadClient) => gateways.crash(platformOf(client)),
+        block: (client: WorkloadClient) => platformOf(client).block(),
       };
       const workload = new TopicWorkload(dependencies, plan);
       this.world = cluster.world;
       this.history = workload.history;
       script = new TopicsScript(cluster, plan, workload);
+      script.strikeGateways = plan.hasGateways ? () => gateways.strike() : undefined;
       return Promise.race([workload.failed, script.run()]);
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;

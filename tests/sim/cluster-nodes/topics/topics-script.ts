@@ -26,6 +26,8 @@ const DAMAGED_ENDINGS = ['', '.seg.dat', '.seg.dat', '.seg.dat'];
 export interface TopicsPlan extends WorkloadPlan {
   readonly nodes: number;
   readonly hasStandby: boolean;
+  /** Whether the programs are thin clients, whose gateways and connections fail too. */
+  readonly hasGateways?: boolean;
   readonly stepMs: number;
   readonly syncMs: number;
   readonly roundCount: number;
@@ -38,6 +40,8 @@ export interface TopicsPlan extends WorkloadPlan {
 export class TopicsScript {
   /** How often each thing has happened. */
   readonly actions = new Map<string, number>();
+  /** Causes a fault of the gateways. @returns its name. */
+  strikeGateways: (() => string) | undefined;
   readonly #cluster: SimulatedCluster;
   readonly #plan: TopicsPlan;
   readonly #workload: TopicWorkload;
@@ -105,6 +109,10 @@ export class TopicsScript {
       }
       await this.#begin(random.pick(faults), (random.chance(0.4) ? cluster.leader : undefined) ?? random.pick(nodes));
       await cluster.advance(skewed(random, 3000));
+      while (this.strikeGateways !== undefined && random.chance(0.5)) {
+        this.count(this.strikeGateways());
+        await cluster.advance(skewed(random, 3000));
+      }
     }
     await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));
   }

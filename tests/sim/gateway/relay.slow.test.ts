@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sessions that share the streams of a gateway keep their own rights, turns and order. See ADR 280 to 282. */
+import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
+import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
+import { Sessions } from '@aeron/gateway/relay/sessions';
+import { encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';
+import * as v from 'valibot';
+import { Batch, expectLightCalls, STAGE } from '../cluster-nodes/admission-stage.ts';
+import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
+import { follow, range } from '../topics/stage.ts';
+import { Gateways } from './gateways.ts';
+
+const shop = defineService({ version: 1, topics: true, state: { rows: table<number>() }, events: { paid: v.string() } })
+  .command('whoAmI', v.void(), ({ caller }) => caller)
+  .command('count', v.void(), ({ state }) => {
+    const count = state.rows.get('count') ?? 0;
+    state.rows.set('count', count + 1);
+    return count;
+  })
+  .command('settle', v.string(), () => simulateWork(20))
+  .command('pay', v.string(), ({ emit }, to) => emit('paid', to))
+  .query('page', v.void(), () => 'x'.repeat(6000))
+  .allow('paid', ({ caller }, to) => caller === to);
+
+type S = typeof shop extends Definition<infer Shape> ? Shape : never;
+
+interface Stage extends ServiceSimulation<S> {
+  readonly gateways: Gateways;
+  readonly operator: ServiceClient<S>;
+}
+
+/** The machine `clients` has the key of a member, and runs the gateway. */
+function run(script: (stage: Stage) => Promise<void>, nodes = 1) {
+  const prepare: typeof STAGE.prepare = (cluster) => listKeys(cluster, { clients: 'member', eve: 'client' });
+  return simulateService({ ...STAGE, service: shop, nodes, prepare, stepMs: 8 }, async (simulation) =>
+    script({ ...simulation, gateways: new Gateways(simulation.cluster, 1), operator: await simulation.connect() }),
+  );
+}
+
+const relayedSessions = ({ cluster }: Stage) => cluster.leader?.counter('RELAYED_SESSIONS')?.get();
+
+afterEach(() => jest.restoreAllMocks());
+
+it('vouches for clients only, and only with the key of a member', () =>
+  run(async ({ cluster, gateways }) => {
+    for (const name of ['ann', 'node0', 'zoë|owner=member:node0']) {
+      const client = await gateways.connect(shop, name);
+      expect(await client.whoAmI()).toBe(name);
+      await expect(client.setLimit('tableMemoryLength', '64m')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+    }
+    for (const name of [undefined, 'member', 'hex:00']) {
+      await expect(gateways.connect(shop, name)).rejects.toThrow("can't vouch for this name");
+    }
+    const impostor = new Gateways(cluster, 1, await startMachine(cluster, 'eve', 8));
+    await expect(impostor.connect(shop, 'ann')).rejects.toThrow('only a member may vouch');
+  }));
+
+it('lets no other publication use a relayed session, even with the same name', () =>
+  run(async ({ cluster, gateways }) => {
+    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    await gateways.connect(shop, 'eve');
+    const [sessionId = -1] = onAnswer.mock.lastCall ?? [];
+    const thief = await cluster.connect(await startMachine(cluster, 'eve', 8));
+    onAnswer.mockClear();
+    expect(thief.openSession?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
+    await cluster.advance(500);
+    expect(onAnswer).not.toHaveBeenCalled();
+  }));
+
+it('answers a light caller while a heavy one has more waiting than the leader keeps', () =>
+  run(async ({ cluster, gateways }) => {
+    const onHeld = jest.spyOn(Sessions.prototype, 'onHeld');
+    const [light, heavy] = [await gateways.connect(shop, 'light'), await gateways.connect(shop, 'heavy')];
+    const batch = new Batch(450, () => heavy.settle('x'.repeat(5000)));
+    await expectLightCalls(cluster, () => light.whoAmI(), 4000);
+    await batch.ended;
+    expect(batch.doneCount).toBe(450);
+    expect(onHeld.mock.calls.slice(0, 2)).toEqual([
+      ['heavy', true],
+      ['heavy', false],
+    ]);
+  }));
+
+it('stops reading from a client that reads no answers, and serves the others', () =>
+  run(async ({ cluster, gateways }) => {
+    const light = await gateways.connect(shop, 'light');
+    const deaf = gateways.open({ onOpen: () => undefined, onFrame: () => undefined, onClose: () => undefined });
+    deaf.toClient.setPaused(true);
+    deaf.send(encodeControlFrame({ type: 'open', token: 'deaf' }));
+    await cluster.advance(500);
+    deaf.send(encodeControlFrame({ type: 'begin', round: 1 }));
+    const flood = () => range(50).map((id) => deaf.send(frameOf(QUERY_FRAME, encode([QUERY, id, 'page']))));
+    await expectLightCalls(cluster, () => flood() && light.whoAmI(), 5000);
+    expect(deaf.toClient.length).toBeGreaterThan(1024 ** 2);
+    expect(deaf.toGateway.length).toBeGreaterThan(0);
+  }));
+
+it('runs each command once and in order through a failover, a snapshot and a reset, and leaves no session', () =>
+  run(async (stage) => {
+    const { cluster, gateways } = stage;
+    const [client, leaver] = [await gateways.connect(shop, 'ann'), await gateways.connect(shop, 'bob')];
+    const counts: Promise<number>[] = [];
+    const call = async (durationMs: number): Promise<void> => {
+      for (const endMs = cluster.nowMs + durationMs; cluster.nowMs < endMs; await cluster.advance(8)) {
+        counts.push(client.count());
+      }
+    };
+    await cluster.snapshot();
+    for (const follower of cluster.nodes.filter((node) => node !== cluster.leader)) {
+      await follower.stop();
+      await cluster.recover();
+    }
+    await call(100);
+    cluster.leader?.kill();
+    await leaver.close(); // the request to close its session is lost
+    await call(5000);
+    expect(await client.whoAmI()).toBe('ann');
+    await call(100);
+    gateways.sockets[0]?.reset();
+    await call(100);
+    expect(await Promise.all(counts)).toEqual(range(counts.length));
+    await cluster.until(() => relayedSessions(stage) === 1, 15_000);
+    gateways.all[0]?.kill();
+    await cluster.until(() => relayedSessions(stage) === 0, 30_000);
+  }, 3));
+
+it('reads once for all callers that may follow a topic, and gives a revoked one nothing more', () =>
+  run(async ({ cluster, gateways, operator }) => {
+    const news = await operator.topic('news');
+    const loops = await Promise.all(
+      range(20).map(async (index) => {
+        await operator.admin.grant(`user${index}`, ['read'], 'news');
+        const topic = await (await gateways.connect(shop, `user${index}`)).topic('news');
+        return follow((signal) => topic.read({ signal }));
+      }),
+    );
+    const publish = async (value: string, receivers = loops): Promise<void> => {
+      await news.publish(value);
+      await cluster.until(() => receivers.every(({ items }) => String(items.at(-1)?.value) === value));
+    };
+    await publish('a');
+    await cluster.advance(500);
+    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    await publish('b');
+    await publish('c');
+    expect(onAnswer).toHaveBeenCalledTimes(2);
+
+    // They share one entry of the log.
+    const [revoked, ...others] = loops;
+    await Promise.all([operator.admin.revoke('user0', ['read'], 'news'), publish('secret', others)]);
+    expect(await revoked?.ended).toMatchObject({ code: 'FORBIDDEN' });
+    const seen = loops.map(({ items }) => items.map(({ value }) => value).join());
+    expect(seen).toEqual(['a,b,c', ...others.map(() => 'a,b,c,secret')]);
+  }));
+
+it('shares filtered events only among the connections of one caller, also when the first has left', () =>
+  run(async ({ cluster, gateways, operator }) => {
+    const clients = await Promise.all(['ann', 'ann', 'ann', 'bob'].map((name) => gateways.connect(shop, name)));
+    const loops = clients.map(({ events }) => follow((signal) => events.read({ signal })));
+    await cluster.advance(500);
+    const onAnswer = jest.spyOn(Sessions.prototype, 'onAnswer');
+    await operator.pay('ann');
+    await cluster.advance(500);
+    expect(onAnswer).toHaveBeenCalledTimes(2);
+    await clients[0]?.close();
+    await Promise.all([operator.pay('bob'), operator.pay('ann')]);
+    await cluster.advance(500);
+    expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
+  }));
