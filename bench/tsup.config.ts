@@ -16,6 +16,8 @@ const PROGRAMS = [
   'duplex',
   'everyday',
   'first-message',
+  'first-publish',
+  'gateway',
   'heap-check',
   'overload-clients',
   'phases',
@@ -46,5 +48,5 @@ export default defineConfig({
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
   }),
   splitting: false,
-  external: ['zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
+  external: ['esbuild', 'zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
 });

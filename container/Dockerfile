@@ -10,6 +10,7 @@ WORKDIR /build
 COPY . .
 RUN npm run build
 RUN mkdir -p /packed/recordings && npm pack --pack-destination /packed --loglevel=error \
+    -w packages/base -w packages/gateway \
     -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
     -w packages/services -w packages/cluster -w packages/topics -w packages/view -w samples
 
@@ -18,6 +19,7 @@ FROM node:${NODE_VERSION}-slim AS driver-files
 WORKDIR /opt/aeron
 COPY --from=build /packed /packed
 RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
+    /packed/aeron-base-*.tgz \
     /packed/aeron-core-*.tgz /packed/aeron-codecs-*.tgz /packed/aeron-driver-*.tgz /packed/aeron-agent-*.tgz
 
 FROM driver-files AS archive-files
@@ -26,7 +28,7 @@ RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
 
 FROM archive-files AS samples-files
 RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-services-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
+    /packed/aeron-services-*.tgz /packed/aeron-gateway-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
     /packed/aeron-view-*.tgz /packed/aeron-samples-*.tgz
 
 FROM node:${NODE_VERSION}-slim AS driver

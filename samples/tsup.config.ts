@@ -2,8 +2,7 @@
 import { defineConfig } from 'tsup';
 import { programBuild } from '../tools/build/tsup-preset.ts';
 
-export default defineConfig(
-  programBuild({
+const programs =   programBuild({
     'archive-security': 'src/archive-security.ts',
     'auction-client': 'src/auction-client.ts',
     'auction-service': 'src/cluster/auction-service.ts',
@@ -45,5 +44,20 @@ export default defineConfig(
     'streaming-exclusive-publisher': 'src/streaming-exclusive-publisher.ts',
     'streaming-publisher': 'src/streaming-publisher.ts',
     'topics-demo': 'src/topics-demo.ts',
-  }),
-);
+  });
+
+export default defineConfig([
+  { ...programs, clean: ['!fleet-page.js'] },
+  {
+    ...programBuild({ 'fleet-page': 'src/fleet/page.ts' }),
+    platform: 'browser',
+    target: 'es2022',
+    noExternal: [/./],
+    // It leads to the sources of the packages, which are built at the same time as the samples.
+    tsconfig: '../tsconfig.json',
+    splitting: false,
+    minify: true,
+    sourcemap: false,
+    clean: false,
+  },
+]);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One program of the fleet. Start `aeron-topics serve` first, and then as many of each as you like. */
+/**
+ * One program of the fleet. Start `aeron-topics serve --gateway-origins http://localhost:8080` first, and then as many
+ * of each as you like.
+ */
 import { once } from 'node:events';
-import { connect } from '@aeron/topics';
+import { connect } from '@aeron/services';
 import { Argument, program } from 'commander';
 import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
 import { serveSite } from './fleet/site.ts';
@@ -9,7 +12,7 @@ import { runProgram } from './support/program.ts';
 
 program.addArgument(new Argument('<role>').choices(['vehicle', 'journal', 'billing', 'site']));
 program
-  .option('--peers <addresses...>', 'members of the topic server')
+  .option('--url <urls...>', 'gateways of the topic server', ['http://localhost:9080'])
   .option('--database <path>', 'SQLite', 'fleet.db');
 program.option('--name <name>', 'of the vehicle', 'taxi-1').option('--trips <count>', 'that it makes', Number, 1000);
 program
@@ -18,7 +21,7 @@ program
 const options = program.parse().opts();
 
 await runProgram('fleet', async (signal) => {
-  await using client = await connect({ peers: options.peers, signal }); // Aeron
+  await using client = await connect({ url: options.url, signal }); // Aeron
   const trips = await openTrips(client);
   const stopped = once(signal, 'abort');
   switch (program.args[0]) {
@@ -32,7 +35,7 @@ await runProgram('fleet', async (signal) => {
       await bill(trips, openDatabase(options.database), signal);
       break;
     default: {
-      const { server, url } = await serveSite(trips, options.http);
+      const { server, url } = await serveSite(options.url, options.http);
       console.log(`fleet: ${url}`);
       await stopped;
       server.close();

@@ -22,6 +22,7 @@ const VEHICLES = ['taxi-1', 'taxi-2', 'taxi-3'];
 const TRIPS_EACH = 200;
 const TOTAL = VEHICLES.length * TRIPS_EACH;
 const PAUSE_MS = 20;
+const GATEWAY_PORT_OFFSET = 80;
 
 await runProgram('topics-demo', async (interruption) => {
   const folder = await mkdtemp(join(tmpdir(), 'aeron-topics-demo-'));
@@ -29,10 +30,14 @@ await runProgram('topics-demo', async (interruption) => {
   const peers = [0, 1, 2].map((id) => `localhost:${basePort + 100 * id}`);
   console.log(`Starting three members: aeron-topics serve --self … --peers ${peers}`);
   const failure = new AbortController();
-  const members = peers.map((self, id) => startMember(self, peers, join(folder, `member-${id}`), failure));
+  const gateways = peers.map((_, id) => `http://localhost:${basePort + 100 * id + GATEWAY_PORT_OFFSET}`);
+  const { server, url } = await serveSite(gateways, 'localhost:0');
+  const shared = ['--peers', peers.join(), '--gateway-origins', url];
+  const members = peers.map((self, id) => startMember(self, shared, join(folder, `member-${id}`), failure));
   try {
-    await runFleet(peers, members, join(folder, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
+    await runFleet(peers, url, members, join(folder, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
   } finally {
+    server.close();
     const running = members.filter((member) => member.exitCode === null && member.signalCode === null);
     // Their data is about to be deleted, so nothing is gained by a leadership transfer.
     await Promise.all(running.map((member) => member.kill('SIGKILL') && once(member, 'exit')));
@@ -40,12 +45,11 @@ await runProgram('topics-demo', async (interruption) => {
   }
 });
 
-function startMember(self: string, peers: string[], directory: string, failure: AbortController): ChildProcess {
+function startMember(self: string, shared: string[], directory: string, failure: AbortController): ChildProcess {
   const options = [
     '--self',
     self,
-    '--peers',
-    peers.join(),
+...shared,
     '--directory',
     directory,
     `-Daeron.dir=${directory}-driver`,
@@ -62,14 +66,13 @@ function startMember(self: string, peers: string[], directory: string, failure: 
   return member;
 }
 
-async function runFleet(peers: string[], members: ChildProcess[], databasePath: string, signal: AbortSignal) {
+async function runFleet(peers: string[], url: string, members: ChildProcess[], databasePath: string, signal: AbortSignal) {
   const errorHandler = ({ message }: Error): void => console.log(`  ${message}`);
   await using taxis = await connect({ peers, signal, errorHandler });
   await using office = await connect({ peers, signal, errorHandler });
   const [sent, trips] = [await openTrips(taxis), await openTrips(office)];
   const database = openDatabase(databasePath);
   const countOf = (table: string) => database.prepare(`SELECT COUNT(*) FROM ${table}`).pluck().all()[0] as number;
-  const { server, url } = await serveSite(trips, 'localhost:0');
   console.log(
     `${VEHICLES.length} taxis publish ${TOTAL} trips. A journal stores them, and two workers bill them: ${url}`,
   );
@@ -96,7 +99,6 @@ async function runFleet(peers: string[], members: ChildProcess[], databasePath: 
     await Promise.race([story(), ...consumers]);
   } finally {
     done.abort();
-    server.close();
     await Promise.allSettled(consumers);
   }
   signal.throwIfAborted();

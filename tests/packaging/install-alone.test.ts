@@ -24,7 +24,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   // The smallest and the largest set of dependencies that users install.
-  const packages = variants(PACKAGES, ({ folder }) => folder === 'client' || folder === 'cluster');
+  const packages = variants(PACKAGES, ({ folder }) => folder === 'services' || folder === 'client' || folder === 'cluster');
   it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {
@@ -37,6 +37,11 @@ describe('packed packages', () => {
       const installed = readdirSync(join(alone.path, 'node_modules', '@aeron')).map((one) => `@aeron/${one}`);
       expect(installed.sort()).toEqual(closure.map(({ manifest }) => manifest.name).sort());
       expect([name, alone.run('entries.mjs', entriesProgram(entriesOf(each)))]).toEqual([name, 'all entries']);
+      if (each.folder === 'services') {
+        // The thin client brings no native code.
+        const all = readdirSync(join(alone.path, 'node_modules')).filter((one) => !/^[.@]/.test(one));
+        expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/services', 'ws']);
+      }
       if (!TOOLS.includes(each.folder)) {
         expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(INSTALLED_LENGTH_MAX);
       }

@@ -19,6 +19,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
+import { bundleSuitePrograms } from '../support/clients/bundles.ts';
 import { PLATFORMS, type Platform, type Trial } from './platforms.ts';
 
 /** The cluster demo takes five minutes under QEMU on a busy machine. */
@@ -42,6 +43,7 @@ const PROGRAMS: Readonly<Record<Trial, readonly (readonly string[])[]>> = {
   transport: [['transport.mjs']],
   archive: [['archive.mjs']],
   cluster: [['cluster.mjs']],
+  thin: [['thin.mjs', process.execPath]],
   demos: [['samples/file-transfer.js', 'package-lock.json'], ['samples/cluster-demo.js']],
 };
 
@@ -122,6 +124,9 @@ function install(platform: Platform, project: string): void {
     const others = Object.entries(dependencies).filter(([name]) => !name.startsWith('@aeron/'));
     must(project, ['npm', 'install', ...NPM_QUIET, ...others.map((each) => each.join('@'))], machine);
     cpSync(join(root, 'samples', 'dist'), join(project, 'samples'), { recursive: true });
+  }
+  if (trials.includes('thin')) {
+    bundleSuitePrograms(project);
   }
   if (trials.includes('conformance')) {
     bundleConformance(project);

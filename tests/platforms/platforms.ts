@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 
 /** What is run on a platform. */
-export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'conformance';
+export type Trial = 'transport' | 'archive' | 'cluster' | 'demos' | 'thin' | 'conformance';
 
 export interface Platform {
   readonly name: string;
@@ -41,8 +41,8 @@ export const PLATFORMS: readonly Platform[] = [
     trials: ['conformance', ...EXAMPLES, 'demos'],
     command: () => ['env', 'NODE_OPTIONS=--require ./not-linux.cjs', NODE],
   },
-  { name: 'pnpm', trials: EXAMPLES, tools: ['pnpm@10'], usesPnpm: true, command: () => [NODE] },
-  { name: 'bun', trials: EXAMPLES, tools: ['bun@1'], command: (tools) => [join(tools, '.bin', 'bun')] },
+  { name: 'pnpm', trials: [...EXAMPLES, 'thin'], tools: ['pnpm@10'], usesPnpm: true, command: () => [NODE] },
+  { name: 'bun', trials: [...EXAMPLES, 'thin'], tools: ['bun@1'], command: (tools) => [join(tools, '.bin', 'bun')] },
   {
     name: 'deno',
     trials: EXAMPLES,

@@ -48,7 +48,7 @@ function blocksOf(page: string): readonly Block[] {
  */
 const TOPICS = {
   archive: /archive|cluster-backup|event-logging/,
-  cluster: /cluster|topics/,
+  cluster: /cluster|thin-client|topics/,
   tools: /tools|operating|troubleshooting|diagnostics|view/,
   transport: /./,
 };

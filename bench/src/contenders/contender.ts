@@ -26,6 +26,8 @@ export type ProgramName =
   | 'everyday'
   | 'tail'
   | 'topics'
+  | 'gateway'
+  | 'first-publish'
   | 'web-server'
   | 'cluster-calls'
   | 'cluster-client'

@@ -8,13 +8,10 @@ import { integer, text } from './arguments.ts';
 import { Site } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
 import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
+import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/rates.ts';
 
-const MESSAGE_LENGTH = 256;
-const IN_FLIGHT = 1000;
-const BACKLOG_COUNT = 30_000;
 const PACED_PER_SECOND = 2000;
 const SYSTEMS = { ours: startOurs, nats: startJetStream, floor: startBareLog };
-const message = Buffer.alloc(MESSAGE_LENGTH, 1);
 
 if (text('role') === 'member') {
   const member = await serve({ self: text('self'), peers: PEERS, directory: text('data') });
@@ -51,27 +48,6 @@ async function measure(site: Site): Promise<void> {
   const single = await timeSingle(live, windowMs);
   const delivery = await timeDelivery(live, 3 * windowMs);
   console.log(JSON.stringify({ publish, read, work, single, delivery }));
-}
-
-/** Repeats a job for at least this time. @returns thousands of messages a second. */
-async function rateOf(durationMs: number, job: () => Promise<number>): Promise<number> {
-  const startMs = performance.now();
-  let count = 0;
-  do {
-    count += await job();
-  } while (performance.now() - startMs < durationMs);
-  return count / (performance.now() - startMs);
-}
-
-async function publishWhile(log: Log, inFlight: number, goesOn: () => boolean): Promise<number> {
-  let count = 0;
-  const loop = async (): Promise<void> => {
-    for (; goesOn(); count++) {
-      await log.publish(message);
-    }
-  };
-  await Promise.all(Array.from({ length: inFlight }, loop));
-  return count;
 }
 
 /** @returns the median in µs. The first half warms up. */

@@ -83,6 +83,7 @@ function isMet(row: Pick<Row, 'ours' | 'ratio' | 'peers' | 'metric'>, target: Ta
   const answers = [
     ...(target.ratio === undefined ? [] : [row.ratio === undefined ? undefined : row.ratio >= target.ratio]),
     ...(target.atMost === undefined ? [] : [row.ours === undefined ? undefined : row.ours.median <= target.atMost]),
+    ...(target.atLeast === undefined ? [] : [row.ours === undefined ? undefined : row.ours.median >= target.atLeast]),
     ...(target.peer === undefined ? [] : [isPeerTargetMet(row, target.peer)]),
   ];
   return answers.includes(false) ? false : answers.includes(undefined) ? undefined : true;

@@ -91,10 +91,11 @@ function targetText({ target, isMet }: Row): string {
   return `${wantedText(target)}: ${end}`;
 }
 
-function wantedText({ ratio, atMost, peer }: Target): string {
+function wantedText({ ratio, atMost, atLeast, peer }: Target): string {
   return [
     ...(ratio === undefined ? [] : [`≥ ${Number(ratio.toFixed(2))}x`]),
     ...(atMost === undefined ? [] : [`≤ ${atMost}`]),
+    ...(atLeast === undefined ? [] : [`≥ ${atLeast}`]),
     ...(peer === undefined ? [] : [`≥ ${peer.ratio}x ${peer.name}`]),
   ].join(', ');
 }

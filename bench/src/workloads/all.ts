@@ -6,6 +6,7 @@ import { disturbance } from './disturbance.ts';
 import { driverLife } from './driver-life.ts';
 import { eventLog } from './event-log.ts';
 import { everyday } from './everyday.ts';
+import { gateway } from './gateway.ts';
 import { groups } from './groups.ts';
 import { ipcCosts } from './ipc-costs.ts';
 import { ipcRoundTrips } from './ipc-round-trips.ts';
@@ -41,4 +42,5 @@ export const WORKLOADS: readonly Workload[] = [
   ...typed,
   ...everyday,
   topics,
+  ...gateway,
 ];

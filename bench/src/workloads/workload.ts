@@ -11,6 +11,8 @@ export interface Target {
   readonly ratio?: number;
   /** Maximum value, for metrics where less is better. */
   readonly atMost?: number;
+  /** Minimum value, for metrics where more is better. */
+  readonly atLeast?: number;
   /** Minimum ratio to an alternative. */
   readonly peer?: { readonly name: PeerName; readonly ratio: number };
 }

@@ -4,17 +4,15 @@
  * billing. The lines that know of Aeron are marked. All others are the application. See docs/guides/topics.md.
  */
 import { setTimeout } from 'node:timers/promises';
-import type { Topic, TopicClient } from '@aeron/topics';
+import type { Topic, TopicCalls } from '@aeron/services';
 import Database from 'libsql';
-import * as v from 'valibot';
+import { Trip } from './trip.ts';
 
 const CENTS_PER_KM = 180;
-const Trip = v.object({ id: v.string(), vehicle: v.string(), km: v.number(), account: v.string() });
 
-export type Trip = v.InferOutput<typeof Trip>;
 export type Trips = Topic<Trip, Trip>;
 
-export function openTrips(client: TopicClient): Promise<Trips> {
+export function openTrips(client: TopicCalls): Promise<Trips> {
   return client.topic('trips', { schema: Trip, maxAge: '7d', maxBytes: '10g' }); // Aeron
 }
 

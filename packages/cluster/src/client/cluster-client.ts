@@ -27,7 +27,7 @@ import {
   NS_PER_MS,
   parseDurationMs,
 } from '@aeron/core/internal';
-import { type Envelope, PendingRequests, type RequestKey, type RequestLimits } from '@aeron/services/internal';
+import { type Envelope, type OutageReport, PendingRequests, type RequestKey, type RequestLimits } from '@aeron/services/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';
@@ -67,6 +67,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly config: ClusterClientConfig;
   /** @internal */
   awaitsOnlyMessages = false;
+  /** @internal */
+  outages: OutageReport | undefined;
   readonly #link: ClusterLink;
   readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;
@@ -102,6 +104,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
         this.#lossReason = reason;
+        this.outages?.onLost(reason);
         this.#requests.onSessionLost(reason, isClosedByService);
         this.emit('sessionLost', reason);
       },
@@ -516,6 +519,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
     this.#isClosed = true;
     this.#runner.stop();
+    this.outages?.clear();
     this.#offers.close();
     this.#requests.failAll(closedError());
     for (const queue of this.#queues) {
@@ -536,6 +540,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#isPollDue = false;
     const workCount = this.#link.poll() + this.#requests.poll();
     this.#offers.retry();
+    if (this.#link.awaitsLeader && !this.awaitsOnlyMessages) {
+      const facts = `leaderMemberId=${this.session?.leaderMemberId} members=${this.config.settings.ingressEndpoints}`;
+      this.outages?.onLost(new AeronError('CLUSTER', `the leader is silent, and no other has answered: ${facts}`));
+    } else if (this.outages?.isLost && this.isConnected) {
+      this.outages.onBack();
+    }
     this.awaitsOnlyMessages = this.#link.awaitsLeader;
     const failure = this.#driverFailure();
     if (failure !== undefined) {

@@ -7,7 +7,8 @@ import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
-import { DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
+import { connect as connectByUrl, type OutageOptions, type ServiceCalls, type UrlConnectOptions } from '@aeron/services';
+import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
@@ -15,9 +16,6 @@ import { openClient, type ServiceClient, type StandbyClient } from '../typed/ope
 import { typedTermDefaults } from './node-defaults.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 import { socketDefaults } from './socket-defaults.ts';
-
-/** Fits one message if the term length is 1 MiB or more. */
-const BATCH_LENGTH = 64 * 1024;
 
 /** `connect` has defaults of its own for these. The environment and `properties` win over them. */
 const addressSettings = settingsTable({
@@ -35,6 +33,7 @@ export interface KeyFileOptions {
 
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
 export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
+  OutageOptions &
   KeyFileOptions & {
     /**
      * The addresses of some or all members, as given to `serve`. The client learns the others. Default:
@@ -51,6 +50,12 @@ export type StandbyConnectOptions = Omit<ConnectOptions, 'peers' | 'ingressEndpo
   readonly standby: string;
 };
 
+/**
+ * Connects to a typed service through a gateway, as `connect` of `@aeron/services` does. It needs no media driver.
+ *
+ *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ */
+export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
 /**
  * Connects to a standby of a typed service, for queries and events. Each answer tells how old it may be.
  *
@@ -71,9 +76,14 @@ export function connect<S extends Shape>(
  * begins.
  */
 export function connect<S extends Shape>(service: Definition<S>, options?: ConnectOptions): Promise<ServiceClient<S>>;
-export async function connect(
+export function connect(service: Definition, options: ConnectOptions & Partial<UrlConnectOptions> = {}): unknown {
+  const { url, token, ...others } = options;
+  return (url ?? token) === undefined ? connectByUdp(service, others) : connectByUrl(service, options as UrlConnectOptions);
+}
+
+async function connectByUdp(
   service: Definition,
-  { standby, ...options }: ConnectOptions & { readonly standby?: string } = {},
+  { standby, onConnectionChange, ...options }: ConnectOptions & { readonly standby?: string },
 ): Promise<unknown> {
   const others = options.peers ?? options.ingressEndpoints;
   if (standby !== undefined && others !== undefined) {
@@ -121,6 +131,7 @@ export async function connect(
     timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
+    outages: { onConnectionChange },
     onClose: () => driver?.close(),
   });
 }

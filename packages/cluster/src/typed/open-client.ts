@@ -5,6 +5,8 @@ import {
   type CallTransport,
   createClient,
   type Definition,
+  type OutageOptions,
+  OutageReport,
   type Rules,
   type ServiceCalls,
   type Shape,
@@ -34,6 +36,8 @@ export interface ClientPlan {
   readonly signal: AbortSignal | undefined;
   /** The bytes of messages in one request or answer. It must fit the channels. */
   readonly batchLength: number;
+  /** Without it, the client reports no outages. */
+  readonly outages?: OutageOptions;
   readonly onClose?: () => Promise<void> | undefined;
 }
 
@@ -45,7 +49,9 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   try {
     cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
-    return { ...(await createClient<S>(rules, transportOf(cluster, plan), { signal, timeoutMs })), cluster };
+    const transport = transportOf(cluster, plan);
+    cluster.outages = plan.outages && new OutageReport(transport.host, plan.outages);
+    return { ...(await createClient<S>(rules, transport, { signal, timeoutMs })), cluster };
   } catch (error) {
     await cluster?.close();
     await plan.onClose?.();

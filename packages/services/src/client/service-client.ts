@@ -16,6 +16,8 @@ import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } fr
 import { CallError } from '../wire/call-error.ts';
 import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 
+const HISTORY_ID = Symbol('historyId');
+
 /** The functions for commands or queries. Each rejects with a `CallError`. */
 export type CallFunctions<Handlers, Options> = {
   readonly [Name in keyof Handlers]: Handlers[Name] extends [infer Input, infer Result]
@@ -134,9 +136,15 @@ export async function createClient<S extends Shape>(
       calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
     setLimit: (name: string, length: Size | null, options?: CallOptions) => setLimit(calls, name, length, options),
     ...(isStandby && standbyMembers(rules, calls, host)),
+    [HISTORY_ID]: () => transport.historyId(),
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** Two clients with the same id are connected to the same cluster. */
+export function historyIdOf(client: object): string | undefined {
+  return (client as { [HISTORY_ID]?(): string | undefined })[HISTORY_ID]?.();
 }
 
 /** @throws CallError. */

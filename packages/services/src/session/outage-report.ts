@@ -22,6 +22,7 @@ export interface OutageOptions {
 
 /** A transport may call `onLost` and `onBack` as often as it likes. */
 export class OutageReport {
+  isLost = false;
   readonly #host: ClientHost;
   readonly #listener: (change: ConnectionChange) => void;
   #outage: { readonly sinceMs: number; readonly cancel: () => void; cause: Error; isReported: boolean } | undefined;
@@ -33,6 +34,7 @@ export class OutageReport {
 
   /** The latest cause is reported, because it tells what is still in the way. */
   onLost(cause: Error): void {
+    this.isLost = true;
     this.#outage ??= {
       sinceMs: this.#host.nowMs(),
       cancel: this.#host.after(REPORT_AFTER_MS, () => this.reportNow()),
@@ -60,6 +62,7 @@ export class OutageReport {
 
   /** Forgets the present outage. */
   clear(): void {
+    this.isLost = false;
     this.#outage?.cancel();
     this.#outage = undefined;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects through a gateway, with neither a media driver nor native code. */
-import { ConfigurationError, type Duration, isAeronError, millisecondsOf } from '@aeron/base/internal';
+import { ConfigurationError, type Duration, millisecondsOf } from '@aeron/base/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
 import { NO_RULES } from '../definition/rules.ts';
 import type { Definition } from '../definition/service-definition.ts';
@@ -101,9 +101,5 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
 }
 
 function print(error: Error): void {
-  if (isAeronError(error) && error.category === 'WARN') {
-    console.warn(`aeron: ${error.message}`);
-  } else {
-    console.error(error);
-  }
+  console.error(`Aeron cluster client: ${error.message}`);
 }

@@ -367,7 +367,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   #onRefused(holding: Holding, error: CallError): void {
-    if (hasCode(error, 'CLOSED') || hasCode(error, 'HISTORY_CHANGED')) {
+    if (hasCode(error, 'CLOSED') || hasCode(error, 'HISTORY_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
     // These two would come at each attempt. All others end when somebody makes room, or mends the rights.

@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The program aeron-topics: a member of a topic server, or a client of one. Those commands are in tool/commands.ts. */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { clusterToolProgram, optimiseEarly, servedMemberSettings } from '@aeron/cluster/internal';
-import { CallError } from '@aeron/cluster/typed';
+import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/cluster/typed';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
-import { connect, serve, type TopicClient } from '../server/topic-server.ts';
+import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
 import { PLACES, RIGHTS } from '../tool/texts.ts';
@@ -35,7 +36,7 @@ const ALL: Readonly<
   ...Object.fromEntries([
     ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
       name,
-      { ...row, options: [...options, ...CONNECTION_OPTIONS, 'timeoutMs'], run: runClient },
+      { ...row, options: [...options, ...CONNECTION_OPTIONS, 'url', 'tokenFile', 'timeoutMs'], run: runClient },
     ]),
     ...Object.entries(BACKUP_COMMANDS).map(([name, row]) => [name, { ...row, run: runOnBackup }]),
   ]),
@@ -60,6 +61,7 @@ const program: Program<typeof toolSettings> = {
     'aeron-topics serve --self a:9000 --peers a:9000,b:9000,c:9000',
     'aeron-topics create trips --max-age 7d --max-bytes 10g',
     'aeron-topics tail trips --from 15m --json',
+    'aeron-topics lag --url https://events.example.com --token-file ops.token',
     'aeron-topics reset trips mailer start',
     'aeron-topics backup /backups/topics --keep-within 14d',
     'aeron-topics grant mailer read,consume trips --security-key-file node.key',
@@ -114,26 +116,43 @@ async function runServer({ signal, sources }: Call, settings: ToolSettings): Pro
   return undefined;
 }
 
+/** A token is no option, because other users of the machine can read a command line. */
+function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
+  if (tokenFile === undefined) {
+    return process.env['AERON_TOKEN'] || undefined;
+  }
+  const read = (): string => readFileSync(tokenFile, 'utf8');
+  try {
+    read();
+  } catch (cause) {
+    throw new ConfigurationError(`the token can't be read: --token-file=${tokenFile}: ${cause}`, { cause });
+  }
+  return read;
+}
+
 async function runClient({ resolve, signal, sources, has }: Call, name: string, args: string[]): Promise<undefined> {
   const settings = resolve();
-  const { peers, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
+  const { peers, url, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
+  if (url !== undefined && (peers !== undefined || standby)) {
+    const facts = `--url=${url} --peers=${peers ?? ''} --standby=${standby}`;
+    throw new ConfigurationError(`a client has either a URL or peers, also if a variable sets one of them: ${facts}`);
+  }
   if (standby && peers?.length !== 1) {
     throw new ConfigurationError(`with --standby, --peers must name that one standby: --peers=${peers ?? ''}`);
   }
-  const options = {
-    securityKeyFile,
-    securityPeersFile,
-    signal,
-    properties: sources.properties,
-    connectTimeoutMs: timeoutMs,
-  };
-  const connecting = standby ? connect({ ...options, standby: peers?.[0] as string }) : connect({ ...options, peers });
-  await using client = (await connecting) as TopicClient;
+  const wait = { signal, connectTimeoutMs: timeoutMs };
+  const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };
+  const connectTo = (places: readonly string[] | undefined, areUrls = places?.[0]?.includes('://')) =>
+    areUrls ? connect({ ...wait, url: places ?? [], token: tokenOf(settings) }) : connect({ ...options, peers: places });
+  const connecting = standby
+    ? connect({ ...options, standby: peers?.[0] as string })
+    : connectTo(url ?? peers, url !== undefined);
+  await using client = (await connecting) as TopicServerCalls;
   let shownMs = Date.now();
   await COMMANDS[name]?.run(
     {
       client,
-      connectTo: (others) => connect({ ...options, peers: others }),
+      connectTo,
       showProgress(text) {
         if (Date.now() >= shownMs + PROGRESS_INTERVAL_MS) {
           shownMs = Date.now();

@@ -14,7 +14,8 @@ import {
   type StandbyConnectOptions,
   type StandbyTopicCalls,
   serve as serveService,
-  type TopicCalls,
+  type TopicServerCalls,
+  type UrlConnectOptions,
 } from '@aeron/cluster/typed';
 
 /** Where `serve` keeps its data, unless it is told otherwise. */
@@ -30,7 +31,7 @@ export const createService = (): ClusteredService => createTypedService(topicSer
 export type Connection = SessionHolder & Pick<ClientBase<Shape>, 'close' | typeof Symbol.asyncDispose>;
 
 /** A client of a topic server. */
-export type TopicClient = TopicCalls & Connection & Pick<ClientBase<Shape>, 'admin' | 'setLimit' | 'status'>;
+export type TopicClient = TopicServerCalls & SessionHolder;
 
 /** A client that reads at a standby. */
 export type StandbyTopicClient = StandbyTopicCalls & Connection;
@@ -58,6 +59,12 @@ export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServer
   return serveService(topicService, { directory, ...options });
 }
 
+/**
+ * Connects through a gateway, as `connect` of `@aeron/services` does. It needs no media driver.
+ *
+ *     await using client = await connect({ url: 'http://localhost:9080' });
+ */
+export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
 /** Connects to a standby, which serves reads without the name of a consumer. */
 export function connect(options: StandbyConnectOptions): Promise<StandbyTopicClient>;
 /**

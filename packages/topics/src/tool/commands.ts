@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-topics that are clients of a server. */
 
-import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
+import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/cluster/typed';
+import { historyIdOf } from '@aeron/services/internal';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import {
@@ -11,7 +12,6 @@ import {
   differencesOf,
   EVERY_CALLER,
 } from '@aeron/services/internal';
-import type { TopicClient } from '../server/topic-server.ts';
 import { copyTopic } from './copy-topic.ts';
 import {
   callerTable,
@@ -50,9 +50,9 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
 ];
 
 export interface ToolCall {
-  readonly client: TopicClient;
+  readonly client: TopicServerCalls;
   /** Connects to another server, with the same keys. */
-  readonly connectTo: (peers: readonly string[]) => Promise<TopicClient>;
+  readonly connectTo: (peers: readonly string[]) => Promise<TopicServerCalls>;
   readonly settings: ToolSettings;
   readonly isJson: boolean;
   readonly signal: AbortSignal;
@@ -131,10 +131,10 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   copy: {
     group: 'Messages',
     usage: '<source-peers> <topic> [new-name]',
-    doc: 'Appends the messages of a topic on another server, such as a restored one. A second run goes on after the first.',
+    doc: 'Appends the messages of a topic on another server, such as a restored one. The source may be a URL, which gets the same token. A second run goes on after the first.',
     async run(call, sourcePeers, name, newName = name) {
       await using source = await call.connectTo(sourcePeers.split(','));
-      if (name === newName && source.cluster.historyId === call.client.cluster.historyId) {
+      if (name === newName && historyIdOf(source) === historyIdOf(call.client)) {
         throw new ConfigurationError(
           `the source is the server in --peers, so the copy needs a new name: topic=${name}`,
         );

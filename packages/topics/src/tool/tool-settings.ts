@@ -17,6 +17,15 @@ export const toolSettings = settingsTable({
     isBasic: true,
     doc: 'The members, as host:port with commas between them. A client needs only one that runs. Default: this machine.',
   }),
+  url: list({
+    property: 'aeron.topics.url',
+    isBasic: true,
+    doc: 'A client connects through this gateway, such as http://localhost:9080, and not over UDP. Commas separate several.',
+  }),
+  tokenFile: text({
+    property: 'aeron.topics.token.file',
+    doc: 'Has the token for --url, and is read again before that expires. Default: the token in the variable AERON_TOKEN.',
+  }),
   self: text({
     property: 'aeron.topics.self',
     isBasic: true,
@@ -76,6 +85,8 @@ export type OptionName = keyof typeof toolSettings.rows;
 
 export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   peers: '--peers <addresses>',
+  url: '--url <urls>',
+  tokenFile: '--token-file <path>',
   self: '--self <host:port>',
   directory: '--directory <path>',
   join: '--join <addresses>',

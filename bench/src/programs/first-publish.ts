@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A short-lived program: it loads a client, connects, and waits for one confirmed publish. */
+import { text } from './arguments.ts';
+
+const client = await (text('system') === 'ours' ? publishOurs() : publishNats());
+const { user, system } = process.cpuUsage();
+const result = { time: performance.now(), cpu: (user + system) / 1000, memory: process.memoryUsage.rss() / 2 ** 20 };
+console.log(JSON.stringify(result));
+await client.close();
+
+async function publishOurs() {
+  const { connect } = await import('@aeron/services');
+  const connection = await connect({ url: text('address') });
+  await (await connection.topic('first')).publish('hello');
+  return connection;
+}
+
+async function publishNats() {
+  const [{ connect }, { jetstream }] = await Promise.all([import('@nats-io/transport-node'), import('@nats-io/jetstream')]);
+  const connection = await connect({ servers: text('address') });
+  await jetstream(connection).publish('first', 'hello');
+  return connection;
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+import { connect } from './connect.ts';
+
+const url = 'http://localhost:1';
+
+it.each([
+  [undefined, 'needs the URL of a gateway'],
+  [{ url: [] }, 'needs the URL of a gateway'],
+  [{ url: 'localhost:9080' }, 'url=localhost:9080'],
+  [{ url: [url, '127.0.0.1'] }, 'url=127.0.0.1'],
+  [{ url: 'https://me:secret@a' }, /Use the option token: host=a$/],
+  [{ url, peers: ['a:9000'] }, 'option=peers'],
+  [{ url, token: '' }, 'length=0'],
+  [{ url, token: Promise.resolve('t') }, 'type=object'],
+  [{ url, onConnectionChange: true }, 'option=onConnectionChange type=boolean'],
+  [{ url, connectTimeoutMs: 'soon' }, 'connectTimeoutMs=soon'],
+])('connect refuses %j', (options, problem) => expect(connect(options as never)).rejects.toThrow(problem));

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The transport in virtual time. Each test plays the gateway. */
+import type { ClientHost } from '../session/call-transport.ts';
+import { Calls, type CommandOptions } from '../session/calls.ts';
+import { OutageReport } from '../session/outage-report.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import {
+  ANSWER_FRAME,
+  type ControlFrame,
+  decodeControlFrame,
+  encodeControlFrame,
+  frameOf,
+} from '../wire/gateway-frames.ts';
+import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
+import { openGatewayTransport } from './gateway-transport.ts';
+
+const EXPIRED: ControlFrame = { type: 'refused', code: 'UNAUTHENTICATED', message: 'expired' };
+const READY: Ready = { type: 'ready', round: 1, isNewSession: true, historyId: 'h', maxRequestLength: 20_000 };
+
+class Scene {
+  nowMs = 0;
+  readonly timers = new Set<{ atMs: number; run(): void; keepsAlive: boolean | undefined }>();
+  readonly reports: string[] = [];
+  readonly attemptsMs: number[] = [];
+  /** The names of the commands that the gateway has got, and the other frames but pings. */
+  readonly got: string[] = [];
+  /** What the gateway says to each kind of frame. */
+  readonly replies: Partial<Record<ControlFrame['type'], ControlFrame[]>> = { open: [READY], ping: [{ type: 'pong' }] };
+  isDown = false;
+  listener: Parameters<OpenFrameSocket>[0] | undefined;
+  readonly socket = { bufferedLength: 0, send: (frame: Uint8Array) => this.#onFrame(frame), close: jest.fn() };
+  readonly host: ClientHost = {
+    nowMs: () => this.nowMs,
+    epochMs: () => this.nowMs,
+    randomInt32: () => Math.imul(this.attemptsMs.length, 0x9e3779b1),
+    hostName: 'test',
+    pid: 1,
+    after: (delayMs, run, keepsAlive) => {
+      const timer = { atMs: this.nowMs + delayMs, run, keepsAlive };
+      this.timers.add(timer);
+      return () => this.timers.delete(timer);
+    },
+    turns: { due: () => undefined, pass: (result) => result },
+    report: ({ message }) => this.reports.push(message),
+  };
+
+  async connect(token?: TokenSource, signal?: AbortSignal) {
+    const open: OpenFrameSocket = (listener) => {
+      this.listener = listener;
+      this.attemptsMs.push(this.nowMs);
+      queueMicrotask(this.isDown ? () => this.drop() : listener.onOpen);
+      return this.socket;
+    };
+    const { host } = this;
+    const outages = new OutageReport(host, {});
+    const transport = await openGatewayTransport({ open, host, token, signal, timeoutMs: 5000, outages });
+    const calls = new Calls(transport);
+    const command = (name: string, options?: CommandOptions, input?: unknown) =>
+      calls.command(name, undefined, input, options, { id: 1, secret: 1 }).catch((error) => `${error.code} ${error.outcome}`);
+    this.got.length = 0;
+    return { transport, command };
+  }
+
+  say(frame: ControlFrame): void {
+    this.listener?.onFrame(encodeControlFrame(frame));
+  }
+
+  answer(id: number): void {
+    this.listener?.onFrame(frameOf(ANSWER_FRAME, encode([id, null, 'done'])));
+  }
+
+  drop(): void {
+    this.listener?.onClose(new Error('ECONNREFUSED'));
+  }
+
+  async pass(durationMs = 0): Promise<void> {
+    const endMs = this.nowMs + durationMs;
+    for (;;) {
+      await new Promise(setImmediate);
+      const [timer] = [...this.timers].sort((a, b) => a.atMs - b.atMs);
+      if (timer === undefined || timer.atMs > endMs) {
+        break;
+      }
+      this.nowMs = Math.max(this.nowMs, timer.atMs);
+      this.timers.delete(timer);
+      timer.run();
+    }
+    this.nowMs = endMs;
+  }
+
+  #onFrame(bytes: Uint8Array): void {
+    const frame = decodeControlFrame(bytes);
+    if (frame === undefined) {
+      this.got.push(...(decode(bytes.subarray(1)) as string[][]).map((fields) => `${fields[6]}`));
+      return;
+    }
+    this.got.push(...(frame.type === 'ping' ? [] : [Object.values(frame).reverse().join(' ').trim()]));
+    queueMicrotask(() => this.replies[frame.type]?.forEach((reply) => void this.say(reply)));
+  }
+}
+
+let scene: Scene;
+
+beforeEach(() => {
+  scene = new Scene();
+});
+
+it('each round gets what has no answer, in the order of the calls', async () => {
+  const { command, transport } = await scene.connect();
+  const onSessionLost = jest.fn();
+  transport.onSessionLost(onSessionLost);
+  ['a', 'b', 'c'].forEach((name) => void command(name));
+  await scene.pass();
+  scene.answer(1);
+  scene.say({ type: 'away', cause: 'election' });
+  void command('d');
+  await scene.pass(1000);
+  scene.say({ ...READY, round: 2, isNewSession: false });
+  expect(onSessionLost).toHaveBeenCalledTimes(0);
+  scene.say({ ...READY, round: 3 });
+  scene.drop();
+  await scene.pass(5000);
+  expect(scene.got.join()).toBe('a,b,c,begin 2,a,c,d,begin 3,a,c,d,open,begin 1,a,c,d');
+  expect(onSessionLost).toHaveBeenCalledTimes(2);
+  expect(scene.reports).toEqual([]);
+});
+
+it('a long outage has growing and uneven pauses, and is reported once', async () => {
+  await scene.connect();
+  scene.isDown = true;
+  scene.drop();
+  await scene.pass(45_000);
+  const pausesMs = scene.attemptsMs.slice(1).map((atMs, index) => atMs - (scene.attemptsMs[index] ?? 0));
+  expect(pausesMs[0]).toBeLessThanOrEqual(50);
+  expect(pausesMs.slice(6).filter((pauseMs) => pauseMs < 1500 || pauseMs > 3000)).toEqual([]);
+  expect(new Set(pausesMs.slice(6)).size).toBeGreaterThan(10);
+  scene.isDown = false;
+  await scene.pass(10_000);
+  expect(scene.reports).toEqual([
+    'the client has lost the cluster: ECONNREFUSED',
+    expect.stringMatching(/^the cluster is back: outageMs=4\d{4}$/),
+  ]);
+});
+
+it('a gateway is left only if it answers no ping', async () => {
+  await scene.connect();
+  await scene.pass(60_000);
+  expect(scene.attemptsMs).toHaveLength(1);
+  scene.replies.ping = [];
+  await scene.pass(11_000);
+  expect(scene.attemptsMs).toHaveLength(2);
+  expect(scene.socket.close).toHaveBeenCalledTimes(1);
+});
+
+it('a blocked event loop ends neither the connection nor a call whose answer has arrived', async () => {
+  const { command } = await scene.connect();
+  scene.replies.ping = [];
+  const results = Promise.all([command('answered'), command('lost', { timeoutMs: 9000 })]);
+  await scene.pass(4000);
+  scene.nowMs += 100_000;
+  await scene.pass(); // timers run before sockets are read
+  scene.answer(0);
+  await scene.pass(1000);
+  expect(await results).toEqual(['done', 'TIMEOUT unknown']);
+  expect(scene.attemptsMs).toHaveLength(1);
+});
+
+it('another history gets no call that was made for the old one', async () => {
+  const { command } = await scene.connect();
+  const sent = command('a');
+  await scene.pass();
+  scene.drop();
+  const unsent = command('b');
+  scene.replies.open = [{ ...READY, historyId: 'restored' }];
+  await scene.pass(100);
+  expect([await sent, await unsent]).toEqual(['HISTORY_CHANGED unknown', 'HISTORY_CHANGED not-applied']);
+  expect(scene.got).toEqual(['a', 'open', 'begin 1']);
+  expect(scene.reports).toEqual([expect.stringContaining('historyId=restored lastHistoryId=h')]);
+});
+
+it('requests wait while the socket is full, and one that is too long is never sent', async () => {
+  const { command } = await scene.connect();
+  scene.socket.bufferedLength = 2 ** 20;
+  const results = Promise.all([command('hasty', { timeoutMs: 50 }), command('long', {}, new Uint8Array(20_000))]);
+  void command('short');
+  await scene.pass(100);
+  scene.socket.bufferedLength = 0;
+  await scene.pass(10);
+  expect(scene.got).toEqual(['short']);
+  expect(await results).toEqual(['TIMEOUT not-applied', 'INVALID_INPUT not-applied']);
+});
+
+it('a request for which the service closes three sessions fails', async () => {
+  const { command } = await scene.connect();
+  const result = command('a');
+  for (let i = 0; i < 3; i++) {
+    await scene.pass(1000);
+    scene.say({ type: 'refused', code: 'SESSION_LOST', message: 'closed' });
+  }
+  expect(await result).toBe('SESSION_LOST unknown');
+});
+
+it('only a waiting call keeps the process alive, and closing leaves no timer', async () => {
+  const { command, transport } = await scene.connect();
+  const isAlive = () => [...scene.timers].some(({ keepsAlive }) => keepsAlive);
+  expect(isAlive()).toBe(false);
+  void command('a');
+  await scene.pass(5000);
+  expect(isAlive()).toBe(true);
+  scene.answer(0);
+  expect(isAlive()).toBe(false);
+  scene.drop();
+  await transport.close();
+  expect([await command('b'), scene.timers.size]).toEqual(['CLOSED not-applied', 0]);
+});
+
+it('connecting ends with its timeout and the cause, or with its signal', async () => {
+  scene.isDown = true;
+  const stop = new AbortController();
+  const results = Promise.all([scene.connect(), scene.connect('t', stop.signal)].map((each) => each.catch(String)));
+  await scene.pass(100);
+  stop.abort('enough');
+  await scene.pass(5000);
+  expect(await results).toEqual([expect.stringContaining('timeoutMs=5000; ECONNREFUSED'), 'enough']);
+  expect([scene.timers.size, scene.reports]).toEqual([0, []]);
+});
+
+describe('a token', () => {
+  const accepted = (caller: string): ControlFrame => ({ type: 'accepted', caller, expiresInMs: 600_000 });
+
+  it('is renewed before it expires, also if its function fails once', async () => {
+    let count = 0;
+    await scene.connect(async () => (++count === 2 ? Promise.reject(new Error('busy')) : `t${count}\n`));
+    scene.replies.open = [accepted('shop')];
+    scene.say(accepted('shop'));
+    await scene.pass(599_000);
+    expect([scene.got, scene.reports]).toEqual([['open t3'], ['the function for the token has failed: busy']]);
+  });
+
+  it.each<[string, TokenSource, ControlFrame, number]>([
+    ['a refused string', 't', EXPIRED, 1],
+    ['a function whose tokens are all refused', () => 't', EXPIRED, 4],
+    ['that of another caller', () => 't', accepted('bank'), 2],
+  ])('ends all calls if it is %s', async (_, token, reply, attemptCount) => {
+    const { command } = await scene.connect(token);
+    scene.say(accepted('shop'));
+    const sent = command('a');
+    await scene.pass();
+    scene.replies.open = [reply, READY];
+    scene.say(EXPIRED);
+    await scene.pass(10_000);
+    expect([await sent, await command('b')]).toEqual(['UNAUTHENTICATED unknown', 'UNAUTHENTICATED not-applied']);
+    expect([scene.attemptsMs.length, scene.reports.length, scene.timers.size]).toEqual([attemptCount, 1, 0]);
+  });
+
+  it('that is refused at first makes connecting fail at once', async () => {
+    scene.replies.open = [EXPIRED];
+    await expect(scene.connect('t')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
+  });
+});

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The thin client in Chromium: the suite of all clients, and the live page of the fleet. */
+import { join } from 'node:path';
+import { Child } from '../support/child.ts';
+import { bundleForBrowsers } from '../support/clients/bundles.ts';
+import { SuiteMembers } from '../support/clients/members.ts';
+import { SUITE } from '../support/clients/suite.ts';
+import { freeAddress, freePort } from '../support/ports.ts';
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { until } from '../support/until.ts';
+import { Viewer } from './support/viewer.ts';
+
+const FLEET = join(__dirname, '../../samples/dist/fleet.js');
+
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+const members = new SuiteMembers();
+const programs: Child[] = [];
+let self: string;
+let site: string;
+let member: { child: Child; url: string };
+let viewer: Viewer;
+
+const startMember = () => members.start(self, { gateway: { address: self, origins: [`http://${site}`] } });
+
+function fleet(...words: string[]): Child {
+  const child = new Child(FLEET, [...words, '--url', member.url, '--database', join(members.folder, 'fleet.db')]);
+  programs.push(child);
+  return child;
+}
+
+beforeAll(async () => {
+  [self, site] = [await freeAddress(), `127.0.0.1:${await freePort()}`];
+  [member, viewer] = await Promise.all([startMember(), Viewer.launch()]);
+  const server = fleet('site', '--http', site);
+  await until(() => server.stdout.includes(site), () => `the site: ${server.stderr}`);
+  await viewer.page.goto(`http://${site}`);
+});
+
+afterAll(async () => {
+  await Promise.all([viewer?.close(), ...programs.map((child) => child.kill())]);
+  await members.close();
+});
+
+it('passes the suite, as an ordinary bundle of the built package', async () => {
+  const body = bundleForBrowsers('./suite-client.ts');
+  await viewer.page.route('**/suite.js', (route) => route.fulfill({ body, contentType: 'text/javascript' }));
+  const passed = await viewer.page.evaluate(`import('/suite.js').then((suite) => suite.runSuite('${member.url}'))`);
+  expect(passed).toEqual(Object.keys(SUITE));
+});
+
+it("the fleet's page shows each trip once, and tells of an outage while it lasts", async () => {
+  fleet('journal');
+  fleet('vehicle', '--trips', '2', '--pause', '0');
+  await viewer.sees(/journal 0 .* taxi-1\/1 2 account-1/);
+  await member.child.kill();
+  await viewer.sees(/There is no connection/);
+  await viewer.screenshot('fleet-outage');
+  await startMember();
+  fleet('vehicle', '--trips', '3', '--pause', '0');
+  await viewer.sees(/^Fleet Consumers .* account taxi-1\/2 3 account-2 taxi-1\/1 2 account-1 taxi-1\/0 1 account-0 ?$/);
+  expect(viewer.complaints).toEqual([]);
+});

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One suite for the client over UDP and the thin client, on three members with gateways. */
+import { join } from 'node:path';
+import { type ClientOf, type ConnectionChange, connect } from '@aeron/cluster/typed';
+import { AeronError } from '@aeron/core';
+import { connect as connectThin } from '@aeron/services';
+import * as v from 'valibot';
+import { Child } from '../support/child.ts';
+import { SuiteMembers } from '../support/clients/members.ts';
+import { numbersBelow, type Shop, SUITE, shop, take } from '../support/clients/suite.ts';
+import { freeAddress, freePort } from '../support/ports.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 200_000;
+const TRANSPORTS = ['udp', 'gateway'] as const;
+const TOOL = join(__dirname, '../../packages/topics/dist/bin/aeron-topics.js');
+
+jest.setTimeout(LIMIT_MS);
+useShippedTimeouts();
+
+const members = new SuiteMembers();
+const changes = { udp: [] as ConnectionChange[], gateway: [] as ConnectionChange[] };
+const clients = {} as { udp: ClientOf<typeof shop>; gateway: Shop };
+const peers: string[] = [];
+let started: { child: Child; url: string }[];
+
+const leader = () => started[clients.udp.cluster.session?.leaderMemberId ?? 0] as (typeof started)[0];
+const start = (self: string) => members.start(self, { peers, gateway: self });
+
+beforeAll(async () => {
+  peers.push(await freeAddress(), await freeAddress(), await freeAddress());
+  started = await Promise.all(peers.map(start));
+  const optionsOf = (list: ConnectionChange[]) => ({
+    connectTimeoutMs: LIMIT_MS,
+    errorHandler: () => undefined,
+    onConnectionChange: (change: ConnectionChange) => void list.push(change),
+  });
+  clients.udp = await connect(shop, { peers, ...optionsOf(changes.udp) });
+  const url = [leader(), ...started].map((member) => member.url);
+  clients.gateway = await connect(shop, { url, ...optionsOf(changes.gateway) });
+});
+
+afterAll(async () => {
+  await Promise.all(Object.values(clients).map((client) => client.close()));
+  await members.close();
+});
+
+describe.each(TRANSPORTS)('over %s', (transport) => {
+  for (const [index, [title, check]] of Object.entries(SUITE).entries()) {
+    it(title, () => check(clients[transport], `${transport}-${index}`));
+  }
+});
+
+it('a thin client names the URL that it cannot reach, with the error class of the other packages', async () => {
+  const url = `ws://127.0.0.1:${await freePort()}/`;
+  const error = await connectThin({ url, connectTimeoutMs: 200 }).catch((thrown) => thrown);
+  expect(error).toBeInstanceOf(AeronError);
+  expect(error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining(url) });
+});
+
+it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL', async () => {
+  const { url } = leader();
+  const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
+    await (await client.topic('notes')).publish('hello');`;
+  const child = new Child('--eval', [script], { execArgv: ['--input-type=module'], cwd: __dirname });
+  expect(await child.ended).toMatchObject({ code: 0 });
+  const tool = (...words: string[]) => new Child(TOOL, [...words, '--url', url, '--timeout', '100s']).ended;
+  expect(await tool('tail', 'notes', '--end', 'now')).toMatchObject({ code: 0, stdout: expect.stringMatching(/hello/) });
+  expect(await tool('copy', url, 'notes')).toMatchObject({ code: 2, stderr: expect.stringMatching(/needs a new name/) });
+});
+
+/** Calls, publishes, consumes and works, before and after a fault that begins while calls are on their way. */
+async function goThrough(name: string, fault: () => Promise<unknown>): Promise<void> {
+  const all = numbersBelow(300);
+  const wait = { timeoutMs: LIMIT_MS };
+  const prepare = async (transport: (typeof TRANSPORTS)[number]) => {
+    const client = clients[transport];
+    const topic = await client.topic(`${name}-${transport}`, { schema: v.number() });
+    const [worked, consumed, stop] = [new Set<number>(), new Set<number>(), new AbortController()];
+    const reading = take(all.length, topic.read({ from: 'start' }));
+    const working = topic.work('w', { signal: stop.signal }, ({ value }) => void worked.add(value));
+    const consuming = (async () => {
+      for await (const { value } of topic.consume('c')) {
+        if (consumed.add(value).size === all.length) {
+          break;
+        }
+      }
+    })();
+    const calls: Promise<[number, unknown]>[] = [];
+    const sendThird = (): Promise<unknown> => {
+      for (let i = 0; i < all.length / 3; i++) {
+        calls.push(Promise.all([client.count(`${name}-${transport}`, wait), topic.publish(calls.length, wait)]));
+      }
+      return Promise.all(calls);
+    };
+    const check = async (): Promise<void> => {
+      await sendThird();
+      expect((await Promise.all(calls)).map(([count]) => count - 1)).toEqual(all);
+      expect((await reading).map(({ value }) => value)).toEqual(all);
+      await until(() => worked.size === all.length, `the work over ${transport}`, LIMIT_MS);
+      stop.abort();
+      await Promise.all([working, consuming]);
+      expect([...consumed]).toEqual(all);
+    };
+    await sendThird();
+    return { sendThird, check };
+  };
+  const runs = await Promise.all(TRANSPORTS.map(prepare));
+  await Promise.all([...runs.map((run) => run.sendThird()), new Promise(setImmediate).then(fault)]);
+  await Promise.all(runs.map((run) => run.check()));
+}
+
+it('both lose and repeat nothing when the leader is killed with its gateway', () =>
+  goThrough('failover', () => leader().child.kill()));
+
+it('both report an outage and its end once, and go on', async () => {
+  const lists = Object.values(changes);
+  await goThrough('outage', async () => {
+    lists.forEach((list) => void list.splice(0));
+    const lost = leader();
+    await lost.child.kill();
+    await until(() => lists.every((list) => list.length > 0), 'the reports', LIMIT_MS);
+    await start(peers[started.indexOf(lost)] as string);
+  });
+  for (const list of lists) {
+    // A busy machine may cause a further outage.
+    expect(list.map(({ isConnected }) => isConnected).join('')).toMatch(/^(falsetrue)+$/);
+    expect(list[0]).toMatchObject({ cause: { message: expect.stringMatching(/leader|gateway/) } });
+  }
+});
