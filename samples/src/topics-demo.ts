@@ -46,14 +46,7 @@ await runProgram('topics-demo', async (interruption) => {
 });
 
 function startMember(self: string, shared: string[], directory: string, failure: AbortController): ChildProcess {
-  const options = [
-    '--self',
-    self,
-...shared,
-    '--directory',
-    directory,
-    `-Daeron.dir=${directory}-driver`,
-  ];
+  const options = ['--self', self, ...shared, '--directory', directory, `-Daeron.dir=${directory}-driver`];
   const member = spawn(process.execPath, [PROGRAM, 'serve', ...options], {
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: true, // Ctrl-C ends only this program
@@ -66,7 +59,13 @@ function startMember(self: string, shared: string[], directory: string, failure:
   return member;
 }
 
-async function runFleet(peers: string[], url: string, members: ChildProcess[], databasePath: string, signal: AbortSignal) {
+async function runFleet(
+  peers: string[],
+  url: string,
+  members: ChildProcess[],
+  databasePath: string,
+  signal: AbortSignal,
+) {
   const errorHandler = ({ message }: Error): void => console.log(`  ${message}`);
   await using taxis = await connect({ peers, signal, errorHandler });
   await using office = await connect({ peers, signal, errorHandler });

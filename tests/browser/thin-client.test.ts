@@ -33,7 +33,10 @@ beforeAll(async () => {
   [self, site] = [await freeAddress(), `127.0.0.1:${await freePort()}`];
   [member, viewer] = await Promise.all([startMember(), Viewer.launch()]);
   const server = fleet('site', '--http', site);
-  await until(() => server.stdout.includes(site), () => `the site: ${server.stderr}`);
+  await until(
+    () => server.stdout.includes(site),
+    () => `the site: ${server.stderr}`,
+  );
   await viewer.page.goto(`http://${site}`);
 });
 

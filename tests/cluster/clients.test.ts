@@ -67,8 +67,14 @@ it('a process ends by itself when its thin client waits for nothing, and aeron-t
   const child = new Child('--eval', [script], { execArgv: ['--input-type=module'], cwd: __dirname });
   expect(await child.ended).toMatchObject({ code: 0 });
   const tool = (...words: string[]) => new Child(TOOL, [...words, '--url', url, '--timeout', '100s']).ended;
-  expect(await tool('tail', 'notes', '--end', 'now')).toMatchObject({ code: 0, stdout: expect.stringMatching(/hello/) });
-  expect(await tool('copy', url, 'notes')).toMatchObject({ code: 2, stderr: expect.stringMatching(/needs a new name/) });
+  expect(await tool('tail', 'notes', '--end', 'now')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/hello/),
+  });
+  expect(await tool('copy', url, 'notes')).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/needs a new name/),
+  });
 });
 
 /** Calls, publishes, consumes and works, before and after a fault that begins while calls are on their way. */

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/ERRORS.md, generated from the tables of error codes and of the error classes themselves. */
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../packages/archive/src/common/archive-error.ts';
+import {
+  AeronError,
+  type AeronErrorCode,
+  AgentTerminationError,
+  ConfigurationError,
+  ERROR_CODES,
+} from '../../packages/base/src/values/aeron-error.ts';
 import { OFFER_RESULTS } from '../../packages/client/src/publication/offer-result.ts';
 import {
   ChannelEndpointError,
@@ -10,13 +17,6 @@ import {
   RegistrationError,
 } from '../../packages/client/src/waiting/client-errors.ts';
 import { ERROR_CODE_ROWS } from '../../packages/codecs/src/command/error-code.ts';
-import {
-  AeronError,
-  type AeronErrorCode,
-  AgentTerminationError,
-  ConfigurationError,
-  ERROR_CODES,
-} from '../../packages/base/src/values/aeron-error.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors

@@ -16,7 +16,10 @@ async function publishOurs() {
 }
 
 async function publishNats() {
-  const [{ connect }, { jetstream }] = await Promise.all([import('@nats-io/transport-node'), import('@nats-io/jetstream')]);
+  const [{ connect }, { jetstream }] = await Promise.all([
+    import('@nats-io/transport-node'),
+    import('@nats-io/jetstream'),
+  ]);
   const connection = await connect({ servers: text('address') });
   await jetstream(connection).publish('first', 'hello');
   return connection;

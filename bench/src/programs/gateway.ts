@@ -137,9 +137,9 @@ async function follow(site: Site): Promise<Values> {
 async function readCount(): Promise<number> {
   await sleep(METRICS_DELAY_MS);
   const metrics = await (await fetch(`http://${HEALTH}/metrics`)).text();
-  const rows = [...metrics.matchAll(/^aeron_service_calls_total\{.*"aeron\.(?:read|follow)".*\} (\d+)$/gm)];
-  if (rows.length === 0) {
+  const count = /^aeron_service_topic_queries_total\S* (\d+)$/m.exec(metrics)?.[1];
+  if (count === undefined) {
     throw new Error('the metrics of the member count no reads');
   }
-  return rows.reduce((sum, [, count]) => sum + Number(count), 0);
+  return Number(count);
 }

@@ -49,6 +49,9 @@ function workloadOf(job: string, rows: readonly Row[]): Workload {
 }
 
 async function runJob(job: string, system: string, { windowMs }: Scale): Promise<Values> {
-  const result = await new Program({ ...ours.program('gateway', { job, system, windowMs }, {}), plannedMs: 120_000 }).result();
+  const result = await new Program({
+    ...ours.program('gateway', { job, system, windowMs }, {}),
+    plannedMs: 120_000,
+  }).result();
   return Object.fromEntries(Object.entries(result).map(([key, value]) => [`gateway.${job}.${key}`, value]));
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For other packages of this project. Not a stable API. */
 
+export { onAbort, type PendingCall, PendingCalls } from '@aeron/core/internal';
 export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
 export * from './low-level.ts';
@@ -23,8 +24,6 @@ export {
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
-export { onAbort } from '@aeron/core/internal';
-export { type PendingCall, PendingCalls } from '@aeron/core/internal';
 export * from './waiting/ports.ts';
 export { WakeSource } from './waiting/wait-schedule.ts';
 export { Waiter } from './waiting/waiter.ts';

@@ -6,6 +6,7 @@
  * @packageDocumentation
  */
 
+export type { RequestKey } from '@aeron/services/internal';
 export {
   CLUSTER_BACKUP_STATES,
   type ClusterBackupEvents,
@@ -30,7 +31,6 @@ export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from 
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress-stream.ts';
 export { ClusterMessage } from './client/egress-stream.ts';
 export type { IngressEndpoints } from './client/ingress-endpoints.ts';
-export type { RequestKey } from '@aeron/services/internal';
 export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,

@@ -1,23 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Public entry for applications. Other packages of this project use `./internal`. */
-export * from './agent/agent.ts';
-export * from './agent/idle-strategy.ts';
+
 export {
   AeronError,
   type AeronErrorCode,
   type AeronErrorOptions,
   AgentTerminationError,
   type AgentTerminationOptions,
+  bytesOf,
   ConfigurationError,
+  DURATION_FORMS,
+  type Duration,
   ERROR_CODES,
   type ErrorCategory,
   isAeronError,
-} from '@aeron/base';
-export * from './base/open-once.ts';
-export {
-  bytesOf,
-  DURATION_FORMS,
-  type Duration,
   millisecondsOf,
   parseDurationMs,
   parseDurationNs,
@@ -25,6 +21,9 @@ export {
   SIZE_FORMS,
   type Size,
 } from '@aeron/base';
+export * from './agent/agent.ts';
+export * from './agent/idle-strategy.ts';
+export * from './base/open-once.ts';
 export * from './buffer/atomic-buffer.ts';
 export {
   createIdleStrategy,

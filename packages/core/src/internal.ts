@@ -1,7 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for the other packages of this project. It can change at any time. */
 
-export { assert, fail, toError, describeThrown, INT32_MAX, formatSize, formatDurationNs, isPowerOfTwo, FNV_OFFSET_BASIS, fnv1a, mix, mixText, hashOfKey, digestWord, digestLong, digestBytes, DeadlineTimer, onAbort, type PendingCall, type PendingCallsOwner, PendingCalls, TURN_BUDGET_NS, nextStride, Turns } from '@aeron/base/internal';
+export {
+  assert,
+  DeadlineTimer,
+  describeThrown,
+  digestBytes,
+  digestLong,
+  digestWord,
+  FNV_OFFSET_BASIS,
+  fail,
+  fnv1a,
+  formatDurationNs,
+  formatSize,
+  hashOfKey,
+  INT32_MAX,
+  isPowerOfTwo,
+  mix,
+  mixText,
+  nextStride,
+  onAbort,
+  type PendingCall,
+  PendingCalls,
+  type PendingCallsOwner,
+  TURN_BUDGET_NS,
+  Turns,
+  toError,
+} from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
 export * from './agent/agent-queue.ts';
 export * from './agent/agent-queues.ts';

@@ -63,7 +63,6 @@ export type { CallOptions, CommandOptions } from './session/calls.ts';
 export type { ConnectionChange, OutageOptions } from './session/outage-report.ts';
 export { connect, type TopicServerCalls, type UrlConnectOptions } from './thin/connect.ts';
 export type { TokenSource } from './thin/gateway-link.ts';
-export type { Bytes } from './wire/bytes.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
 export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
 export type { FeedOptions } from './topics/feed.ts';
@@ -92,6 +91,7 @@ export type {
   WorkMessage,
   WorkOptions,
 } from './topics/topic-types.ts';
+export type { Bytes } from './wire/bytes.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
 export type { DamagedMessages } from './wire/damage.ts';
 export type { ServiceStatus } from './wire/envelope.ts';

@@ -20,9 +20,15 @@ export class SuiteMembers {
 
   async start(self: string, options: Partial<ServeOptions>): Promise<{ child: Child; url: string }> {
     const directory = join(this.folder, self.replace(':', '-'));
-    const child = new Child(join(this.#programs, 'suite-member.mjs'), [JSON.stringify({ self, directory, ...options })]);
+    const child = new Child(join(this.#programs, 'suite-member.mjs'), [
+      JSON.stringify({ self, directory, ...options }),
+    ]);
     this.#children.push(child);
-    const url = await until(() => /^url=(.+)\n/m.exec(child.stdout)?.[1], () => `a gateway: ${child.stderr}`, 120_000);
+    const url = await until(
+      () => /^url=(.+)\n/m.exec(child.stdout)?.[1],
+      () => `a gateway: ${child.stderr}`,
+      120_000,
+    );
     return { child, url };
   }
 

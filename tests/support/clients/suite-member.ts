@@ -5,6 +5,9 @@ import { shop } from './suite.ts';
 
 const options = JSON.parse(process.argv[2] ?? '');
 // Its log takes messages of 128 KiB, as in a container with little shared memory.
-const properties = { 'aeron.dir': `${options.directory}-driver`, 'aeron.cluster.log.channel': 'aeron:udp?term-length=1m' };
+const properties = {
+  'aeron.dir': `${options.directory}-driver`,
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+};
 const member = await serve(shop, { ...options, properties });
 console.log(`url=${member.gatewayUrl}`);

@@ -4,7 +4,12 @@ import { type CallError, defineService, type ServiceCalls, table } from '@aeron/
 import * as v from 'valibot';
 
 const Parcel = v.object({ cents: v.bigint(), at: v.date(), bytes: v.instance(Uint8Array), text: v.string() });
-const PARCEL = { cents: -(2n ** 70n), at: new Date(1e12), bytes: new Uint8Array(100).fill(200), text: 'é😀'.repeat(50) };
+const PARCEL = {
+  cents: -(2n ** 70n),
+  at: new Date(1e12),
+  bytes: new Uint8Array(100).fill(200),
+  text: 'é😀'.repeat(50),
+};
 
 export const shop = defineService({
   version: 1,
@@ -61,13 +66,19 @@ export const SUITE: Readonly<Record<string, (client: Shop, name: string) => Prom
     same(await topic.publish('grüß', options), { offset: 0, isDuplicate: false });
     same(await topic.publish('again', options), { offset: 0, isDuplicate: true });
     const last = await topic.last();
-    same([`${last?.value}`, last?.key, last?.id, last?.headers, last?.dueMs], ['grüß', 'kéy', '😀', options.headers, 2e12]);
+    same(
+      [`${last?.value}`, last?.key, last?.id, last?.headers, last?.dueMs],
+      ['grüß', 'kéy', '😀', options.headers, 2e12],
+    );
   },
   async 'more messages than a socket holds arrive in order'(client, name) {
     const topic = await client.topic(name);
     const reading = take(200, topic.read({ from: 'start' }));
     await Promise.all(numbersBelow(200).map((index) => topic.publish(new Uint8Array(10_000).fill(index))));
-    same((await reading).map(({ value }) => value[9999]), numbersBelow(200));
+    same(
+      (await reading).map(({ value }) => value[9999]),
+      numbersBelow(200),
+    );
   },
   async 'values keep their types in topics and in calls'(client, name) {
     const topic = await client.topic(name, { schema: Parcel });
@@ -78,7 +89,10 @@ export const SUITE: Readonly<Record<string, (client: Shop, name: string) => Prom
     const topic = await client.topic(name, { schema: v.number() });
     await Promise.all(numbersBelow(5).map((index) => topic.publish(index)));
     const messages = [...(await take(3, topic.consume('journal'))), ...(await take(3, topic.consume('journal')))];
-    same(messages.map(({ value }) => value), [0, 1, 2, 2, 3, 4]);
+    same(
+      messages.map(({ value }) => value),
+      [0, 1, 2, 2, 3, 4],
+    );
   },
   async 'a worker repeats a failed message, gives it up, and publishes for the next one'(client, name) {
     const [jobs, results] = [await client.topic(name), await client.topic(`${name}-results`)];
@@ -102,7 +116,10 @@ export const SUITE: Readonly<Record<string, (client: Shop, name: string) => Prom
     const once = { idempotencyKey: name };
     const calls = [client.count(name, once), client.count(name, once), client.count(name), client.countOf(name)];
     same(await Promise.all(calls), [1, 1, 2, 2]);
-    same((await take(2, client.events.read({ from: checkpoint }))).map(({ data }) => data), [1, 2]);
+    same(
+      (await take(2, client.events.read({ from: checkpoint }))).map(({ data }) => data),
+      [1, 2],
+    );
   },
   async 'errors have a code and an outcome'(client, name) {
     same(await failureOf(client.buy('tea')), 'SOLD_OUT not-applied');

@@ -50,7 +50,12 @@ function isRepeated(same: readonly Constant[]): boolean {
 /** Whether a file can import constants of another one: of its own package, or of one that all others build on. */
 function canImport(path: string, from: string): boolean {
   const [, packageName] = from.split('/');
-  return path.startsWith(`packages/${packageName}/`) || packageName === 'base' || packageName === 'core' || packageName === 'codecs';
+  return (
+    path.startsWith(`packages/${packageName}/`) ||
+    packageName === 'base' ||
+    packageName === 'core' ||
+    packageName === 'codecs'
+  );
 }
 
 function findingsFor(same: readonly Constant[]): Finding[] {

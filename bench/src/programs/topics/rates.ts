@@ -17,7 +17,11 @@ export async function rateOf(durationMs: number, job: () => Promise<number>): Pr
   return count / (performance.now() - startMs);
 }
 
-export async function publishWhile(log: Pick<Log, 'publish'>, inFlight: number, goesOn: () => boolean): Promise<number> {
+export async function publishWhile(
+  log: Pick<Log, 'publish'>,
+  inFlight: number,
+  goesOn: () => boolean,
+): Promise<number> {
   let count = 0;
   const loop = async (): Promise<void> => {
     for (; goesOn(); count++) {
@@ -27,4 +31,3 @@ export async function publishWhile(log: Pick<Log, 'publish'>, inFlight: number, 
   await Promise.all(Array.from({ length: inFlight }, loop));
   return count;
 }
-

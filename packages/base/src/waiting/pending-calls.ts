@@ -3,9 +3,10 @@
  * The table of calls that wait for an answer, for requesters and for the clients of archive and cluster. Each call ends
  * exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
  */
-import type { NanoClock, Scheduler } from './time.ts';
+
 import { DeadlineTimer } from './deadline-timer.ts';
 import { onAbort } from './on-abort.ts';
+import type { NanoClock, Scheduler } from './time.ts';
 
 /** The pause between two scans for expired calls, per pending call. It bounds the CPU time of the scans. */
 const SCAN_PAUSE_NS = 1000;

@@ -2,6 +2,7 @@
 /** A feed is a stream of updates with snapshots for late subscribers. This file has both of its sides. */
 
 import type { AtomicBuffer } from '@aeron/core';
+import { onAbort } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -9,7 +10,6 @@ import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Header } from '../subscription/header.ts';
 import { copyMessage, type Message } from '../subscription/message.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { onAbort } from '@aeron/core/internal';
 import type { WaitOptions } from '../waiting/ports.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import { withParameters } from './request-channels.ts';

@@ -4,11 +4,11 @@
 import { Readable, Writable } from 'node:stream';
 import { ReadableStream, WritableStream } from 'node:stream/web';
 import { AeronError } from '@aeron/core';
+import type { Turns } from '@aeron/core/internal';
 import { type Duration, millisecondsOf } from '@aeron/core/internal';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import type { Turns } from '@aeron/core/internal';
 
 // A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow
 // consumer slows down the publisher through flow control, and memory stays bounded.

@@ -3,7 +3,7 @@
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { type IdleStrategy, NS_PER_MS } from '@aeron/core/internal';
+import { type IdleStrategy, NS_PER_MS, type PendingCall, PendingCalls } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -15,7 +15,6 @@ import type { Polling } from '../subscription/polling.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import { type PendingCall, PendingCalls } from '@aeron/core/internal';
 import type { WaitOptions } from '../waiting/ports.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';

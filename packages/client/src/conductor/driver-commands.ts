@@ -10,14 +10,13 @@
  */
 
 import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, onAbort } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
-import { onAbort } from '@aeron/core/internal';
 import type { WaitOptions } from '../waiting/ports.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { ClientConfig } from './client-options.ts';

@@ -7,11 +7,9 @@
 
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/core/internal';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import { DeadlineTimer } from '@aeron/core/internal';
-import { onAbort } from '@aeron/core/internal';
 import type { ClientPort, WaitOptions } from '../waiting/ports.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';

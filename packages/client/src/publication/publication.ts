@@ -23,10 +23,10 @@ import {
   watchLimit,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
+import type { Turns } from '@aeron/core/internal';
 import { NO_WAIT_QUEUE, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { ClientPort, DestinationChange, WaitOptions } from '../waiting/ports.ts';
-import type { Turns } from '@aeron/core/internal';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';

@@ -6,19 +6,19 @@
  *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */
 import {
+  DeadlineTimer,
   type Job,
   NS_PER_MS,
   type Platform,
   Schedule,
   Sleeper,
+  Turns,
   type WaitQueue,
   type WakeFile,
   type Watch,
   type WatchKind,
   WatchSet,
 } from '@aeron/core/internal';
-import { DeadlineTimer } from '@aeron/core/internal';
-import { Turns } from '@aeron/core/internal';
 
 const SOURCE_STAGE = 0;
 export const WAITER_STAGE = 1;

@@ -12,13 +12,14 @@ import {
   type IdleStrategy,
   type Job,
   NS_PER_MS,
+  nextStride,
+  onAbort,
   Spin,
+  TURN_BUDGET_NS,
 } from '@aeron/core/internal';
 import { timeoutOf } from './arguments.ts';
 import { closedError } from './client-guard.ts';
-import { onAbort } from '@aeron/core/internal';
 import type { ClientPort } from './ports.ts';
-import { nextStride, TURN_BUDGET_NS } from '@aeron/core/internal';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
 /** Limit for strategies that never yield, such as busy spinning. */

@@ -27,7 +27,13 @@ import {
   NS_PER_MS,
   parseDurationMs,
 } from '@aeron/core/internal';
-import { type Envelope, type OutageReport, PendingRequests, type RequestKey, type RequestLimits } from '@aeron/services/internal';
+import {
+  type Envelope,
+  type OutageReport,
+  PendingRequests,
+  type RequestKey,
+  type RequestLimits,
+} from '@aeron/services/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';

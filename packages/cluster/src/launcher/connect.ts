@@ -7,7 +7,12 @@ import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
-import { connect as connectByUrl, type OutageOptions, type ServiceCalls, type UrlConnectOptions } from '@aeron/services';
+import {
+  connect as connectByUrl,
+  type OutageOptions,
+  type ServiceCalls,
+  type UrlConnectOptions,
+} from '@aeron/services';
 import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
@@ -78,7 +83,9 @@ export function connect<S extends Shape>(
 export function connect<S extends Shape>(service: Definition<S>, options?: ConnectOptions): Promise<ServiceClient<S>>;
 export function connect(service: Definition, options: ConnectOptions & Partial<UrlConnectOptions> = {}): unknown {
   const { url, token, ...others } = options;
-  return (url ?? token) === undefined ? connectByUdp(service, others) : connectByUrl(service, options as UrlConnectOptions);
+  return (url ?? token) === undefined
+    ? connectByUdp(service, others)
+    : connectByUrl(service, options as UrlConnectOptions);
 }
 
 async function connectByUdp(

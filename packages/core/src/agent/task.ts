@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { AeronError, isAeronError } from '@aeron/base/internal';
-import { formatDurationNs } from '@aeron/base/internal';
+import { AeronError, formatDurationNs, isAeronError } from '@aeron/base/internal';
 import type { Clock } from '../platform/ports.ts';
 
 /**

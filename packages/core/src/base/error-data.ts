@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Errors as plain data, for messages between threads. Cloning an Error object would lose its code. */
-import { AeronError, type AeronErrorCode, describeThrown, type ErrorCategory, isAeronError } from '@aeron/base/internal';
+import {
+  AeronError,
+  type AeronErrorCode,
+  describeThrown,
+  type ErrorCategory,
+  isAeronError,
+} from '@aeron/base/internal';
 
 export interface ErrorData {
   readonly name: string;

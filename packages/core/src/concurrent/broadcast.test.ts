@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import fc from 'fast-check';
+
 import { isAeronError } from '@aeron/base/internal';
+import fc from 'fast-check';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { BROADCAST_TRAILER_LENGTH } from './broadcast-descriptor.ts';
 import { BroadcastReceiver } from './broadcast-receiver.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import fc from 'fast-check';
+
 import { isAeronError } from '@aeron/base/internal';
+import fc from 'fast-check';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { ManyToOneRingBuffer } from './many-to-one-ring-buffer.ts';
 import { INSUFFICIENT_CAPACITY, PADDING_TYPE_ID, RING_BUFFER_TRAILER_LENGTH } from './ring-buffer-descriptor.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two settings for the idle strategy of a thread, used by every component with threads. */
 
+import { ConfigurationError, parseDurationNs } from '@aeron/base/internal';
 import {
   BackoffIdleStrategy,
   ControllableIdle,
@@ -11,8 +12,6 @@ import {
   IDLE_YIELD,
   type IdleStrategy,
 } from '../agent/idle-strategy.ts';
-import { ConfigurationError } from '@aeron/base/internal';
-import { parseDurationNs } from '@aeron/base/internal';
 import { text } from './setting-kinds.ts';
 import type { Setting } from './settings.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import fc from 'fast-check';
 import { isAeronError } from '@aeron/base/internal';
+import fc from 'fast-check';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER, Int64Cell } from '../buffer/int64.ts';
 import { AtomicCounter } from './atomic-counter.ts';

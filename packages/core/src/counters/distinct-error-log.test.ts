@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { CountedErrorHandler } from '../agent/counted-error-handler.ts';
 import { AeronError } from '@aeron/base/internal';
+import { CountedErrorHandler } from '../agent/counted-error-handler.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from './distinct-error-log.ts';
 

@@ -9,8 +9,8 @@
  *     AERON_EXAMPLE_TIMEOUT=500 backlog-stat
  */
 
-import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';
 import { DURATION_FORMS } from '@aeron/base/internal';
+import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';
 import { COMMIT, VERSION } from '../base/version.ts';
 import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';

@@ -3,8 +3,9 @@
  * Worker threads that run agents, seen from the thread that started them. A thread that ends without being closed has
  * crashed: then `failed` resolves, and the owner closes the other threads and itself.
  */
-import type { ErrorHandler } from '../agent/agent.ts';
+
 import { isAeronError, toError } from '@aeron/base/internal';
+import type { ErrorHandler } from '../agent/agent.ts';
 import type { Platform } from '../platform/ports.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 

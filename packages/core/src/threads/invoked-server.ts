@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server whose duty cycles the application runs. */
+
+import { isAeronError } from '@aeron/base/internal';
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker } from '../agent/agent-invoker.ts';
-import { isAeronError } from '@aeron/base/internal';
 import type { RunningServer, Server } from './server.ts';
 
 export interface InvokedServer extends RunningServer {

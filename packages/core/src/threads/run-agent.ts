@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs an agent in the calling thread. */
+
+import { AeronError } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from '../agent/agent.ts';
 import { AgentRunner } from '../agent/agent-runner.ts';
 import type { IdleStrategy } from '../agent/idle-strategy.ts';
-import { AeronError } from '@aeron/base/internal';
 import type { DatagramSocket, Datagrams, NameLookup, Platform } from '../platform/ports.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { WatchSet } from '../wake/watch-set.ts';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The same two agents in each threading mode, on simulated threads. */
+
+import { AgentTerminationError } from '@aeron/base/internal';
 import type { Agent } from '../agent/agent.ts';
 import type { AgentInbox, AgentProxy } from '../agent/agent-queue.ts';
 import {
@@ -11,7 +13,6 @@ import {
 } from '../agent/agent-queues.ts';
 import { CompositeAgent } from '../agent/composite-agent.ts';
 import { FixedIdleStrategy } from '../agent/idle-strategy.ts';
-import { AgentTerminationError } from '@aeron/base/internal';
 import type { Platform } from '../platform/ports.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';

@@ -3,8 +3,9 @@
  * The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the
  * protocol.
  */
-import type { ErrorHandler } from '../agent/agent.ts';
+
 import { AeronError, isAeronError } from '@aeron/base/internal';
+import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadContext } from '../platform/ports.ts';
 import type { LocalServer } from './local-server.ts';

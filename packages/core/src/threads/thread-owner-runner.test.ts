@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
+
 import { AgentTerminationError } from '@aeron/base/internal';
+import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
 import type { WaitResult, WakePipes } from '../platform/ports.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';

@@ -5,10 +5,11 @@
  * the agent waits for something on the event loop (see EventLoopUse), the runner returns to it whenever the agent
  * idles, and often while it works.
  */
+
+import { toError } from '@aeron/base/internal';
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
-import { toError } from '@aeron/base/internal';
 import type { Datagrams, Platform, WaitResult } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 

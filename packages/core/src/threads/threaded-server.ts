@@ -4,8 +4,9 @@
  * describes the protocol. The owner also does what a crashed server can't: it closes the other threads of the server,
  * and `onFailure` cleans up its files.
  */
-import type { ErrorHandler } from '../agent/agent.ts';
+
 import { AeronError } from '@aeron/base/internal';
+import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle } from '../platform/ports.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';

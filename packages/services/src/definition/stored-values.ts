@@ -4,10 +4,10 @@
  * release. So the stored form must give the checked value once more. See ADR 272.
  */
 import { AeronError } from '@aeron/base/internal';
+import { BYTES } from '../wire/bytes.ts';
 import { MAX_VALUE_LENGTH } from '../wire/envelope.ts';
 import { FrozenCopier, isDate } from '../wire/frozen-copier.ts';
 import { type Schema, validate } from './shape.ts';
-import { BYTES } from '../wire/bytes.ts';
 
 type PlainRecord = Record<string, unknown>;
 

@@ -3,8 +3,9 @@
  * All that a client needs from below: a way to a cluster, and a clock. Caller ids, stored answers, batches and loops
  * lie above it, so they are the same for every transport. See ADR 252.
  */
-import { type Bytes } from '../wire/bytes.ts';
+
 import { AeronError } from '@aeron/base/internal';
+import type { Bytes } from '../wire/bytes.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
 export const BATCH_LENGTH = 64 * 1024;

@@ -3,6 +3,7 @@
 import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
@@ -29,7 +30,6 @@ import { isName, NAME_RULE } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import type { CallTransport, Envelope, RequestLimits } from './call-transport.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;

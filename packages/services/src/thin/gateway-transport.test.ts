@@ -56,7 +56,9 @@ class Scene {
     const transport = await openGatewayTransport({ open, host, token, signal, timeoutMs: 5000, outages });
     const calls = new Calls(transport);
     const command = (name: string, options?: CommandOptions, input?: unknown) =>
-      calls.command(name, undefined, input, options, { id: 1, secret: 1 }).catch((error) => `${error.code} ${error.outcome}`);
+      calls
+        .command(name, undefined, input, options, { id: 1, secret: 1 })
+        .catch((error) => `${error.code} ${error.outcome}`);
     this.got.length = 0;
     return { transport, command };
   }

@@ -3,6 +3,7 @@
 
 import type { Duration } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
+import type { Bytes } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { MAX_RECORD_LENGTH } from '../wire/records.ts';
 import {
@@ -14,7 +15,6 @@ import {
 } from '../wire/work-values.ts';
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, timeMsOf } from './topic-link.ts';
-import { type Bytes } from '../wire/bytes.ts';
 
 /** A long message must leave room for its causes. */
 const MAX_CAUSE_LENGTH = 300;

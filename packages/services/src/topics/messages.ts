@@ -5,6 +5,7 @@ import type { Duration } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import { isName } from '../wire/fields.ts';
@@ -22,7 +23,6 @@ import {
 } from '../wire/records.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import { boundedMs, timeMsOf } from './topic-link.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';

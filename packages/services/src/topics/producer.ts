@@ -6,12 +6,12 @@
 
 import { fail } from '@aeron/base/internal';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
+import { BYTES, type Bytes } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';
 import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
 
 /**
  * With this many batches on their way, further messages collect in one. An entry costs the members more than 100

@@ -5,12 +5,12 @@
  */
 import { fail, isAeronError } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
+import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
 import type { MessageDecoder, MessageFacts } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
-import { bufferOf } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** The reads of one loop that are on their way, so that the leader need not wait for the next one. */

@@ -3,13 +3,13 @@
 import type { Duration, Size } from '@aeron/base/internal';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
+import type { Bytes } from '../wire/bytes.ts';
 import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { Position } from './topic-link.ts';
-import { type Bytes } from '../wire/bytes.ts';
 
 /** The settings of a topic. Null removes a limit. */
 export interface TopicSettingsOptions {

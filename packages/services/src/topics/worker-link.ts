@@ -4,6 +4,7 @@
  * because no answer arrives while a handler blocks the event loop. Its messages come by a query. See ADR 268.
  */
 
+import { BYTES } from '../wire/bytes.ts';
 import type { CallError } from '../wire/call-error.ts';
 import { MAX_DURATION_MS, type Start } from '../wire/topic-values.ts';
 import {
@@ -16,7 +17,6 @@ import {
 } from '../wire/work-values.ts';
 import type { Holding } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
-import { BYTES } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** A lease outlasts the deadline by this much, so that the worker's own report comes first. */

@@ -5,6 +5,7 @@
  */
 
 import { AeronError, type Duration } from '@aeron/base/internal';
+import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
@@ -13,7 +14,6 @@ import { Delivery, type DeliveryHost, errorTextOf, type FailedDelivery, Holding 
 import type { Source } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
-import { bufferOf } from '../wire/bytes.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** A worker takes in advance the messages that it will handle during one request, but for no longer than this. */

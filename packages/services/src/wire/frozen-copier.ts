@@ -3,7 +3,7 @@
  * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
  * that loads a snapshot would differ from one that has applied the log.
  */
-import { AeronError, fnv1a, mix, mixText, nodeModule, fail } from '@aeron/base/internal';
+import { AeronError, fail, fnv1a, mix, mixText, nodeModule } from '@aeron/base/internal';
 
 const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */

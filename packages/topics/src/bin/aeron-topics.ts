@@ -143,7 +143,9 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
   const wait = { signal, connectTimeoutMs: timeoutMs };
   const options = { ...wait, securityKeyFile, securityPeersFile, properties: sources.properties };
   const connectTo = (places: readonly string[] | undefined, areUrls = places?.[0]?.includes('://')) =>
-    areUrls ? connect({ ...wait, url: places ?? [], token: tokenOf(settings) }) : connect({ ...options, peers: places });
+    areUrls
+      ? connect({ ...wait, url: places ?? [], token: tokenOf(settings) })
+      : connect({ ...options, peers: places });
   const connecting = standby
     ? connect({ ...options, standby: peers?.[0] as string })
     : connectTo(url ?? peers, url !== undefined);

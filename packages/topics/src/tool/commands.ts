@@ -2,7 +2,6 @@
 /** The commands of aeron-topics that are clients of a server. */
 
 import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/cluster/typed';
-import { historyIdOf } from '@aeron/services/internal';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import {
@@ -11,6 +10,7 @@ import {
   damageAdvice,
   differencesOf,
   EVERY_CALLER,
+  historyIdOf,
 } from '@aeron/services/internal';
 import { copyTopic } from './copy-topic.ts';
 import {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A note comes later than the entry that asks for it, so anything can happen between the two. See ADR 262. */
 import { defineService } from '@aeron/services/definition/service-definition';
+import { bufferOf } from '@aeron/services/wire/bytes';
 import { joinedLosses, type Verified } from '@aeron/services/wire/damage';
 import { decode } from '@aeron/services/wire/encoding';
-import { bufferOf, decodeRecord, encodeRecord } from '@aeron/services/wire/records';
+import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
 import { READ_RESULT } from '@aeron/services/wire/results';
 import fc from 'fast-check';
 import { DISK_LOW } from '../../consensus/disk-levels.ts';

@@ -30,6 +30,7 @@ export const SERVICE_METRICS = {
   calls_total: ['counter', 'Commands, queries and timers that this member has run since its start.'],
   errors_total: ['counter', 'Those that have failed, by the code of the error.'],
   call_seconds: ['histogram', 'The time that their handlers took.'],
+  topic_queries_total: ['counter', 'Reads and other queries about topics that this member has got since its start.'],
   consumer_lag_messages: [
     'gauge',
     'Messages that a named consumer has not done, for 100 consumers: those of each owner that are furthest behind.',
@@ -75,6 +76,7 @@ export class Observer {
   readonly #warned = new Set<string>();
   /** Undefined stands for a counter that the driver has refused. */
   readonly #counters = new Map<string, Counter | undefined>();
+  #topicQueryCount = 0;
   #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
@@ -129,6 +131,7 @@ export class Observer {
     const { clock } = this.#cluster.aeron.platform;
     const startNs = clock.nanoTime();
     const outcome = answer();
+    this.#topicQueryCount++;
     if (outcome === undefined || outcome.code === null) {
       this.#cluster.noteCall(name, clock.nanoTime() - startNs);
     }
@@ -246,6 +249,9 @@ export class Observer {
 
   *#topicSamples(): Generator<readonly [label: string, value: number]> {
     const { topics } = this.#state;
+    if (this.#topicQueryCount > 0) {
+      yield ['topic_queries_total', this.#topicQueryCount];
+    }
     for (const { name, log } of shownTopics(topics)) {
       yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
       yield [labelOf('topic_bytes', { topic: name }), log.length];

@@ -3,8 +3,9 @@
 import { outlineOf } from '@aeron/services/definition/rules';
 import { defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
+import { bufferOf } from '@aeron/services/wire/bytes';
 import { decode } from '@aeron/services/wire/encoding';
-import { bufferOf, decodeRecord } from '@aeron/services/wire/records';
+import { decodeRecord } from '@aeron/services/wire/records';
 import { READ_RESULT } from '@aeron/services/wire/results';
 import type { OpenedTopic } from '@aeron/services/wire/topic-values';
 import * as v from 'valibot';

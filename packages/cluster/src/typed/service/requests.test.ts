@@ -4,8 +4,9 @@
 import { outlineOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
+import { bufferOf } from '@aeron/services/wire/bytes';
 import { decode, encode } from '@aeron/services/wire/encoding';
-import { bufferOf, decodeRecord } from '@aeron/services/wire/records';
+import { decodeRecord } from '@aeron/services/wire/records';
 import { READ_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import type { ClientSession } from '../../service/client-session.ts';
