@@ -5,6 +5,7 @@ import { Child } from '../support/child.ts';
 import { bundleForBrowsers } from '../support/clients/bundles.ts';
 import { SuiteMembers } from '../support/clients/members.ts';
 import { SUITE } from '../support/clients/suite.ts';
+import type { runSuite } from '../support/clients/suite-client.ts';
 import { freeAddress, freePort } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -48,7 +49,9 @@ afterAll(async () => {
 it('passes the suite, as an ordinary bundle of the built package', async () => {
   const body = bundleForBrowsers('./suite-client.ts');
   await viewer.page.route('**/suite.js', (route) => route.fulfill({ body, contentType: 'text/javascript' }));
-  const passed = await viewer.page.evaluate(`import('/suite.js').then((suite) => suite.runSuite('${member.url}'))`);
+  const passed = await viewer.page.evaluate<ReturnType<typeof runSuite>>(
+    `import('/suite.js').then((suite) => suite.runSuite('${member.url}'))`,
+  );
   expect(passed).toEqual(Object.keys(SUITE));
 });
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One suite for the client over UDP and the thin client, on three members with gateways. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClientOf, type ConnectionChange, connect } from '@aeron/cluster/typed';
 import { AeronError } from '@aeron/core';
@@ -16,6 +17,7 @@ import { until } from '../support/until.ts';
 const LIMIT_MS = 200_000;
 const TRANSPORTS = ['udp', 'gateway'] as const;
 const TOOL = join(__dirname, '../../packages/topics/dist/bin/aeron-topics.js');
+const KEY_TOOL = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 
 jest.setTimeout(LIMIT_MS);
 useShippedTimeouts();
@@ -75,6 +77,34 @@ it('a process ends by itself when its thin client waits for nothing, and aeron-t
     code: 2,
     stderr: expect.stringMatching(/needs a new name/),
   });
+});
+
+it('aeron-topics takes its token from a file or a variable, and a revoked token ends loops and workers', async () => {
+  const pathOf = (name: string): string => join(members.folder, name);
+  const gateway = { address: 'localhost:0', peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
+  await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--peers', gateway.peersFile]).ended;
+  const { stdout: token } = await new Child(KEY_TOOL, ['token', pathOf('app.key')]).ended;
+  writeFileSync(pathOf('app.token'), token);
+  writeFileSync(gateway.revokedFile, '');
+  const self = await freeAddress();
+  const { url, child } = await members.start(self, { gateway });
+  const list = (AERON_TOKEN: string, ...words: string[]) =>
+    new Child(TOOL, ['list', '--url', url, '--timeout', '100s', ...words], { env: { AERON_TOKEN } }).ended;
+  expect(await Promise.all([list(token), list('', '--token-file', pathOf('app.token')), list('')])).toMatchObject([
+    { code: 0 },
+    { code: 0 },
+    { code: 1, stderr: expect.stringContaining('code=UNAUTHENTICATED') },
+  ]);
+
+  const client = await connectThin({ url, token: () => token, errorHandler: () => undefined });
+  const topic = await client.topic('jobs');
+  const loops = [take(1, topic.read()), take(1, topic.consume('c')), topic.work('w', {}, () => undefined)];
+  const codes = Promise.all(loops.map((loop) => loop.catch(({ code }) => code)));
+  await until(async () => (await topic.consumers()).length === 2, 'both consumers');
+  writeFileSync(gateway.revokedFile, 'app\n');
+  expect(await codes).toEqual(loops.map(() => 'UNAUTHENTICATED'));
+  await expect(topic.publish('late')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
+  await Promise.all([client.close(), child.kill()]);
 });
 
 /** Calls, publishes, consumes and works, before and after a fault that begins while calls are on their way. */

@@ -4,7 +4,6 @@
 export {
   assert,
   DeadlineTimer,
-  describeThrown,
   digestBytes,
   digestLong,
   digestWord,
@@ -13,7 +12,6 @@ export {
   fnv1a,
   formatDurationNs,
   formatSize,
-  hashOfKey,
   INT32_MAX,
   isPowerOfTwo,
   mix,
@@ -22,7 +20,6 @@ export {
   onAbort,
   type PendingCall,
   PendingCalls,
-  type PendingCallsOwner,
   TURN_BUDGET_NS,
   Turns,
   toError,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member of the suite's service. Its argument has the options of `serve` in JSON. It prints the URL of its gateway. */
+/** A member of the suite's service. Its argument has the options of `serve` in JSON. It prints its URL. */
 import { serve } from '@aeron/cluster/typed';
 import { shop } from './suite.ts';
 

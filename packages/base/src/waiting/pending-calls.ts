@@ -20,7 +20,7 @@ export interface PendingCall {
   reject(reason: unknown): void;
 }
 
-export interface PendingCallsOwner<Call> {
+interface PendingCallsOwner<Call> {
   readonly clock: NanoClock;
   /** With a scheduler, a timer ends overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;

@@ -48,7 +48,7 @@ class Scene {
     const open: OpenFrameSocket = (listener) => {
       this.listener = listener;
       this.attemptsMs.push(this.nowMs);
-      queueMicrotask(this.isDown ? () => this.drop() : listener.onOpen);
+      queueMicrotask(this.isDown ? () => this.drop(listener) : listener.onOpen);
       return this.socket;
     };
     const { host } = this;
@@ -71,8 +71,8 @@ class Scene {
     this.listener?.onFrame(frameOf(ANSWER_FRAME, encode([id, null, 'done'])));
   }
 
-  drop(): void {
-    this.listener?.onClose(new Error('ECONNREFUSED'));
+  drop(listener = this.listener): void {
+    listener?.onClose(new Error('ECONNREFUSED'));
   }
 
   async pass(durationMs = 0): Promise<void> {
