@@ -27,6 +27,22 @@ healthPort: 9100
 scrape: true
 clusterDomain: cluster.local
 
+# HTTP and WebSocket for topics and typed services, at the Service RELEASE-gateway. See docs/guides/gateway.md.
+# `aeron-topics serve` needs nothing more. Your own program passes JSON.parse(process.env.MEMBER_GATEWAY) as the option gateway.
+gateway:
+  enabled: false
+  port: 9080
+  serviceType: ClusterIP
+  # It needs one of these two: a Secret of the type kubernetes.io/tls, or the networks of the proxies that end TLS.
+  tlsSecretName: ''
+  proxies: []
+  # The web pages that may use it.
+  origins: []
+  # The keys of clients issue tokens. So does this identity provider: { jwks, issuer, audience, claim }.
+  provider: {}
+  # A ConfigMap with revoked.txt. Each line is a caller, or the id of a token, that is refused.
+  revokedConfigMap: ''
+
 # Only pods of this namespace with the label RELEASE-client, RELEASE-replica or RELEASE-monitor set to 'true' reach the members.
 # The lists add further peers of a NetworkPolicy, such as { namespaceSelector: { matchLabels: { team: shop } } }.
 networkPolicy:
@@ -35,6 +51,8 @@ networkPolicy:
   clients: []
   # Backups, and standbys outside of this release. They reach all UDP ports.
   replicas: []
+  # They reach only the gateway, such as an ingress controller. The clients reach it too.
+  gateway: []
   # They reach the health port.
   monitors: []
 

@@ -75,3 +75,40 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
   },
   3 * LIMIT_MS,
 );
+
+(namespacesProblem() === undefined ? it : it.skip)(
+  'each gateway of the topic server serves a caller that has a token, and no other',
+  async () => {
+    const engine = new ComposeEngine('compose.topics.yaml');
+    const exec = async (...words: string[]): Promise<string> => {
+      const ended = await engine.run('node0', words).ended;
+      expect(ended).toMatchObject({ code: 0, stderr: '' });
+      return ended.stdout.trim();
+    };
+    const publish = (name: string, token: string): Promise<string> => {
+      const request = JSON.stringify({ method: 'POST', body: 'a', headers: { authorization: `Bearer ${token}` } });
+      const url = `http://${name}:9080/topics/trips/messages`;
+      return exec('node', '-e', `fetch('${url}', ${request}).then((answer) => answer.text()).then(console.log)`);
+    };
+    try {
+      const key = `${engine.peersFolder}/shop.key`;
+      containers.clear();
+      NODES.forEach((name) => void engine.attach(name));
+      await exec('aeron-key', 'new', key, '--role', 'client', '--peers', `${engine.peersFolder}/peers.txt`);
+      NODES.forEach((name) => void containers.set(name, engine.run(name)));
+      for (const name of NODES) {
+        await until(`the gateway of ${name}`, () => containers.get(name)?.stdout.includes('gateway is at') === true);
+        await until(`${name} to be ready`, () => engine.isHealthy(name));
+      }
+      await exec('aeron-topics', 'grant', 'shop', 'create,publish,read', 'trips');
+      const token = await exec('aeron-key', 'token', key);
+      for (const [offset, name] of NODES.entries()) {
+        expect(await publish(name, 'none')).toContain('UNAUTHENTICATED');
+        expect(await publish(name, token)).toContain(`"offset":${offset}`);
+      }
+    } finally {
+      await engine.close();
+    }
+  },
+  3 * LIMIT_MS,
+);

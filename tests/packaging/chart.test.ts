@@ -2,8 +2,10 @@
 /** Renders the Helm chart. tests/kubernetes/main.ts runs it. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { resolveSettings } from '@aeron/core/internal';
 import { parseAllDocuments } from 'yaml';
+import { gatewayOf, gatewaySettings } from '../../packages/topics/src/tool/gateway-settings.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const CHART = join(ROOT, 'container', 'chart');
@@ -41,6 +43,30 @@ function render(...settings: string[]) {
     expect(names).toEqual(expect.arrayContaining([...(program.match(/(?<=env\.)(POD|MEMBER)_\w+/g) ?? [])]));
     const settings = readFileSync(join(ROOT, 'docs', 'reference', 'CONFIG.md'), 'utf8');
     expect(names.filter((name) => name.startsWith('AERON_') && !settings.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  it('opens the gateway only with tokens, and with TLS or proxies', () => {
+    const open = (...settings: string[]) => render('gateway.enabled=true', 'keys.secretName=keys', ...settings);
+    const proxies = 'gateway.proxies={10.0.0.0/8,fd00::/8}';
+    expect(() => open()).toThrow('the gateway needs TLS');
+    expect(() => open(proxies, 'keys.secretName=', 'keys.insecure=true')).toThrow('the gateway needs tokens');
+    expect(() => open(proxies, 'gateway.serviceType=NodePort')).toThrow('needs gateway.tlsSecretName');
+
+    const provider = ['jwks', 'issuer', 'audience'].map((name) => `gateway.provider.${name}=${name}`);
+    const chart = open(proxies, 'gateway.tlsSecretName=tls', 'gateway.revokedConfigMap=no', ...provider);
+    const [{ env, volumeMounts }] = chart('StatefulSet').spec.template.spec.containers;
+    const variables = Object.fromEntries(env.map(({ name, value }: Record<string, string>) => [name, value]));
+    const options = JSON.parse(variables.MEMBER_GATEWAY);
+    expect(options).toMatchObject({ address: '0.0.0.0:9080', proxies: ['10.0.0.0/8', 'fd00::/8'] });
+    const ofProgram = gatewayOf(resolveSettings(gatewaySettings, { environment: variables, properties: {} }));
+    expect({ ...Object(ofProgram), origins: [] }).toEqual(options);
+    expect(volumeMounts.map(({ mountPath }: Record<string, string>) => mountPath)).toEqual(
+      expect.arrayContaining([options.tls.keyFile, options.revokedFile].map(dirname)),
+    );
+    expect(chart('NetworkPolicy').spec.ingress).toContainEqual({
+      ports: [{ protocol: 'TCP', port: 9080 }],
+      from: [{ podSelector: { matchLabels: { 'bank-client': 'true' } } }],
+    });
   });
 
   it('limits memory, files, keys and network as it comes', () => {

@@ -39,7 +39,7 @@ function servicesOf(file: string): Services {
 
 /** The cluster needs a network of its own: see tests/cluster/compose.nightly.test.ts. */
 const COMPOSE_FILES = readdirSync(folder).filter(
-  (name) => name.startsWith('compose.') && name !== 'compose.cluster.yaml',
+  (name) => name.startsWith('compose.') && !['compose.cluster.yaml', 'compose.topics.yaml'].includes(name),
 );
 /** Expected output of each compose file. */
 const EXPECTED_OUTPUT: Readonly<Record<string, string>> = {

@@ -48,7 +48,7 @@ function blocksOf(page: string): readonly Block[] {
  */
 const TOPICS = {
   archive: /archive|cluster-backup|event-logging/,
-  cluster: /cluster|thin-client|topics/,
+  cluster: /cluster|gateway|thin-client|topics/,
   tools: /tools|operating|troubleshooting|diagnostics|view/,
   transport: /./,
 };

@@ -5,6 +5,7 @@
  *     ```ts                      a program: types are checked, it runs to its end and prints something
  *     ```js                      the same without types; with `// name.mjs` as first line, a file for later blocks
  *     ```xml                     a file for later blocks; its first line is `<!-- name.xml -->`
+ *     ```html, ```python         the same, with `<!-- name.html -->` or `# name.py`
  *     ```sh                      commands, run by bash; each must succeed
  *     ```sh terminal             long-running commands: the reader keeps them running in a separate terminal
  *     ```text output             output of the blocks above, with `…` for varying parts; plain `text` is not tested
@@ -14,7 +15,7 @@
 import { readFileSync } from 'node:fs';
 import MarkdownIt from 'markdown-it';
 
-const LANGUAGES = ['ts', 'js', 'xml', 'sh', 'text', 'yaml', 'mermaid'] as const;
+const LANGUAGES = ['ts', 'js', 'xml', 'html', 'python', 'sh', 'text', 'yaml', 'mermaid'] as const;
 const MODES: Readonly<Record<string, readonly string[]>> = { sh: ['terminal'], text: ['output'] };
 const NOT_RUN = /^not-run="([^"]+)"$/;
 const PROJECT = /^project="([a-z]+)"$/;
@@ -22,6 +23,8 @@ const FILE_NAMES: Readonly<Partial<Record<Language, RegExp>>> = {
   js: /^\/\/ ([\w./-]+\.[cm]?js)(?::.*)?$/,
   ts: /^\/\/ ([\w./-]+\.ts)$/,
   yaml: /^# ([\w.-]+\.ya?ml)$/,
+  python: /^# (\w+\.py)$/,
+  html: /^<!-- ([\w-]+\.html) -->$/,
   xml: /^<!-- ([\w-]+\.xml) -->$/,
 };
 

@@ -65,8 +65,10 @@ export class PageRunner {
         }
         writeFileSync(join(this.#folder, fileName), text);
         return check(await this.#end(this.#spawn(process.execPath, ['--check', fileName])));
+      case 'html':
+      case 'python':
       case 'xml':
-        return writeFileSync(join(this.#folder, fileName ?? `line-${block.line}.xml`), text);
+        return writeFileSync(join(this.#folder, fileName ?? `line-${block.line}.${language}`), text);
       case 'sh': {
         const running = this.#spawn('bash', ['-euo', 'pipefail', '-c', text], this.#shellVariables);
         if (mode === 'terminal') {

@@ -8,7 +8,7 @@ import { PageRunner } from '../support/page-runner.ts';
 describe('blocks', () => {
   it.each([
     ['```\nx\n```', 'a block is of one of'],
-    ['```python\nx\n```', 'a block is of one of'],
+    ['```ruby\nx\n```', 'a block is of one of'],
     ['```sh skip\nx\n```', 'nothing is known'],
     ['```ts terminal\nx\n```', 'nothing is known'],
     ['```sh not-run=""\nx\n```', 'nothing is known'],

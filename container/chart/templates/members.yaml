@@ -106,12 +106,18 @@ spec:
             # Without keys, nothing else lets a new pod add its member.
             - { name: AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER, value: ALLOW_ALL }
             {{- end }}
+            {{- if .Values.gateway.enabled }}
+            {{- include "aeron.gatewayEnv" .Values.gateway | nindent 12 }}
+            {{- end }}
             # Of two equal options, the later one counts.
             - { name: NODE_OPTIONS, value: {{ printf "--max-old-space-size=%d %s" $heapMiB (.Values.env.NODE_OPTIONS | default "") | trim | quote }} }
             {{- range $name, $value := omit .Values.env "NODE_OPTIONS" }}
             - { name: {{ $name }}, value: {{ (kindIs "string" $value) | ternary $value (toJson $value) | quote }} }
             {{- end }}
           ports:
+            {{- if .Values.gateway.enabled }}
+            - { name: gateway, containerPort: {{ .Values.gateway.port }} }
+            {{- end }}
             - { name: health, containerPort: {{ .Values.healthPort }} }
           resources: {{ toJson $resources }}
           securityContext: {{- include "aeron.containerSecurity" . | nindent 12 }}
@@ -136,6 +142,12 @@ spec:
             - { name: own-key, mountPath: /run/aeron-key, readOnly: true }
             - { name: peers, mountPath: /run/aeron-peers, readOnly: true }
             {{- end }}
+            {{- if and .Values.gateway.enabled .Values.gateway.tlsSecretName }}
+            - { name: tls, mountPath: /run/aeron-tls, readOnly: true }
+            {{- end }}
+            {{- if and .Values.gateway.enabled .Values.gateway.revokedConfigMap }}
+            - { name: revoked, mountPath: /run/aeron-revoked, readOnly: true }
+            {{- end }}
             - { name: temporary, mountPath: /tmp }
       volumes:
         - { name: shared-memory, emptyDir: { medium: Memory, sizeLimit: {{ int $memory.sharedMiB }}Mi } }
@@ -147,6 +159,12 @@ spec:
         - { name: own-key, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
         # The member reads this file again and again, so a revocation needs no restart.
         - { name: peers, secret: { secretName: {{ . | quote }}, defaultMode: 256, items: [{ key: peers.txt, path: peers.txt }] } }
+        {{- end }}
+        {{- if and .Values.gateway.enabled .Values.gateway.tlsSecretName }}
+        - { name: tls, secret: { secretName: {{ .Values.gateway.tlsSecretName | quote }}, defaultMode: 256 } }
+        {{- end }}
+        {{- if and .Values.gateway.enabled .Values.gateway.revokedConfigMap }}
+        - { name: revoked, configMap: { name: {{ .Values.gateway.revokedConfigMap | quote }} } }
         {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -26,6 +26,14 @@ spec:
         {{- range .Values.networkPolicy.clients }}
         - {{ toJson . }}
         {{- end }}
+    {{- if .Values.gateway.enabled }}
+    - ports: [{ protocol: TCP, port: {{ .Values.gateway.port }} }]
+      from:
+        - podSelector: { matchLabels: { {{ .Release.Name }}-client: 'true' } }
+        {{- range concat .Values.networkPolicy.clients .Values.networkPolicy.gateway }}
+        - {{ toJson . }}
+        {{- end }}
+    {{- end }}
     - ports: [{ protocol: TCP, port: {{ .Values.healthPort }} }]
       from:
         - podSelector: { matchLabels: { {{ .Release.Name }}-monitor: 'true' } }

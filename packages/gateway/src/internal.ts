@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages. */
 
+export { serveInputChecks } from './plan/input-checks.ts';
 export type { GatewayOptions } from './plan/options.ts';
 export { type GatewayPlan, planGateway } from './plan/plan.ts';
 export type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay/ports.ts';

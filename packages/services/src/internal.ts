@@ -51,7 +51,8 @@ export { openGatewayTransport } from './thin/gateway-transport.ts';
 export { portableHost } from './thin/portable-host.ts';
 export { recordOf, VERBATIM } from './topics/messages.ts';
 export { differencesOf, settingsOf } from './topics/settings.ts';
-export { refuseUnknown } from './topics/topic-link.ts';
+export { requireOwner } from './topics/topic.ts';
+export { hasCode, refuseUnknown, TopicLink } from './topics/topic-link.ts';
 export {
   BUILT_IN_CALLS,
   type BuiltInCommand,
@@ -62,6 +63,7 @@ export {
   type CallRow,
   isBuiltInCommand,
   isBuiltInQuery,
+  NEEDED_RIGHTS,
   type NeededRight,
   needsFreeDisk,
   resultCodecOf,
@@ -129,7 +131,25 @@ export {
   type SetLimit,
   STATUS,
 } from './wire/envelope.ts';
-export { fieldProblemOf, isName, mapOf } from './wire/fields.ts';
+export {
+  between,
+  COUNT,
+  either,
+  type Field,
+  type Fields,
+  FLAG,
+  field,
+  fieldProblemOf,
+  isName,
+  type JsonSchema,
+  listOf,
+  mapOf,
+  matching,
+  NAME,
+  oneOf,
+  textUpTo,
+  type ValueOf,
+} from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
 export {
   ANSWER_FRAME,
@@ -193,7 +213,9 @@ export {
   type KnownStart,
   MAX_DURATION_MS,
   type OpenedTopic,
+  PLAIN_NAME,
   type Place,
+  parseCheckpoint,
   parseTopicName,
   type ReadResult,
   type Run,
@@ -201,6 +223,7 @@ export {
   type Start,
   settingEntriesOf,
   TOPIC_ACTIONS,
+  TOPIC_NAME,
   TOPIC_RIGHTS,
   type TopicEncoding,
   type TopicInfo,
@@ -216,6 +239,7 @@ export {
   type InstanceOrigin,
   LEASED_LENGTH,
   type Leased,
+  MAX_ERROR_LENGTH,
   MAX_TAKE_COUNT,
   REPEAT_LENGTH,
   REPEAT_REASONS,

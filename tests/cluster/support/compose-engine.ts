@@ -15,6 +15,7 @@ import { ip } from '../../support/namespaces.ts';
 
 interface Service {
   readonly build: { readonly target: string };
+  readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly shm_size: string;
   readonly environment: Readonly<Record<string, string>>;
@@ -43,6 +44,11 @@ export class ComposeEngine {
     ip('-n', namespaceOf('net'), 'link', 'add', 'name', 'hub', 'up', 'type', 'bridge');
   }
 
+  /** Stands for the mounted folder with the peers file. */
+  get peersFolder(): string {
+    return this.#folder;
+  }
+
   /** Creates the network of a container, each time with a new address. */
   attach(name: string): void {
     const [own, number] = [namespaceOf(name), ++this.#addressCount];
@@ -64,16 +70,17 @@ export class ComposeEngine {
 
   /** Runs a command in a container; by default its own. */
   run(name: string, words?: readonly string[]): Child {
-    const { command, environment, shm_size } = this.#services[name] as Service;
+    const { entrypoint, command, environment, shm_size } = this.#services[name] as Service;
     const image = this.#imageOf(name);
     const here = (text: string): string =>
       text
         .replace('/opt/aeron', root)
         .replace('/var/lib', join(this.#folder, name))
+        .replace('/run/aeron-peers', this.#folder)
         .replace('$PATH', process.env['PATH'] ?? '');
     const variables = Object.entries({ PATH: '$PATH', ...environmentOf(image), ...environment });
     const workFolder = here(image.instructions.find((each) => each.name === 'WORKDIR')?.text ?? '/');
-    const [program, ...rest] = words ?? [...wordsOf(image, 'ENTRYPOINT'), ...command];
+    const [program, ...rest] = words ?? [...(entrypoint ?? wordsOf(image, 'ENTRYPOINT')), ...command];
     const [script = '', ...args] =
       program === 'node' ? rest : [join(root, 'node_modules', '.bin', `${program}`), ...rest];
     const child = new Child(script, args, {

@@ -44,6 +44,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Node 20 has no WebSocket.
   /^packages\/services\/src\/thin\/web-sockets\.ts$/,
+  /^packages\/driver\/src\/tools\/issue-token\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];

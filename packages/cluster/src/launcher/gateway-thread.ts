@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AeronError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
 import { securitySettings } from '@aeron/driver/internal';
-import { type GatewayOptions, type GatewayPlan, planGateway } from '@aeron/gateway/internal';
+import { type GatewayOptions, type GatewayPlan, planGateway, serveInputChecks } from '@aeron/gateway/internal';
 import { messageOf, type Rules } from '@aeron/services/internal';
 import { sessionSettings } from '../config/session-settings.ts';
 import type { NodeSources } from './node-defaults.ts';
@@ -46,12 +46,20 @@ export function planMemberGateway(
  *
  * @throws ConfigurationError if the first thread can't listen.
  */
-export async function startGateway(data: GatewayData, onError: ErrorHandler): Promise<Part & { readonly url: string }> {
+export async function startGateway(
+  data: GatewayData,
+  rules: Rules,
+  onError: ErrorHandler,
+): Promise<Part & { readonly url: string }> {
   const module = threadModule('gateway-thread', '../bin', import.meta.url);
   const handlers = { onError, onFailure: () => undefined }; // `closed` rejects with the same error
   const start = (plan: GatewayPlan) =>
     startServerThread(nodePlatform(), { name: 'gateway', module, data: { ...data, plan } }, handlers);
-  const first = await start(data.plan);
+  const endChecks = serveInputChecks(data.plan, rules);
+  const first = await start(data.plan).catch((error) => {
+    endChecks();
+    throw error;
+  });
   const url = String(first.info);
   const samePort = { ...data.plan, port: Number(/\d+$/.exec(url)?.[0]), isDefaultPort: false };
   let onClose = (): void => undefined;
@@ -73,7 +81,7 @@ export async function startGateway(data: GatewayData, onError: ErrorHandler): Pr
       }
     }
   };
-  const closed = supervise();
+  const closed = supervise().finally(endChecks);
   const close = (): Promise<void> => {
     onClose();
     return closed;

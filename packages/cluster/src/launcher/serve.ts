@@ -151,7 +151,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     () => startMember(sources, errorHandler, launch),
     ...plans.map((plan) => async () => {
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
-      const started = await startGateway({ plan, sources, encodedCredentials }, errorHandler);
+      const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
       gatewayUrl = started.url;
       return started;
     }),

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-key: makes the keys of transport security, and edits the peers file. */
+/** The program aeron-key: makes the keys of transport security and their tokens, and edits the peers file. */
+import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
 import {
@@ -19,6 +20,7 @@ import {
   AeronError,
   ConfigurationError,
   choice,
+  durationInMs,
   findCommand,
   list,
   nodePlatform,
@@ -30,6 +32,7 @@ import {
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { readPrivateKey } from '../security/key-files.ts';
 import { KEY_LENGTH } from '../security/noise.ts';
+import { issueToken } from '../tools/issue-token.ts';
 
 const LOCK_TIMEOUT_MS = 10_000;
 const LOCK_PAUSE_MS = 10;
@@ -42,12 +45,13 @@ const settings = settingsTable({
   role: choice(KEY_ROLES, { doc: `What the keys may do. It has no default. ${ROLES_TEXT}.` }),
   keyName: text({ doc: 'The name of the key, also if another key has it. Default: that of its file.' }),
   addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
+  lifetimeMs: durationInMs({ default: '1h', min: '1s', max: '366d', doc: 'How long the token is valid.' }),
 });
 
 type Options = ReturnType<ProgramCall<typeof settings>['resolve']>;
 
-/** A line for the user, and the peer that it is about. */
-type Result = readonly [text: string, entry: PeerEntry];
+/** A line for the user, and the peer or the token that it is about. */
+type Result = readonly [text: string, subject: PeerEntry | { token: string; id: string; expiresMs: number }];
 
 const COMMANDS = {
   new: {
@@ -63,6 +67,13 @@ const COMMANDS = {
     doc: 'Prints their lines for the peers file.',
     options: ['role', 'keyName', 'addresses'],
     run: showKeys,
+  },
+  token: {
+    group: 'Key files',
+    usage: '<file>',
+    doc: 'Prints a token for a gateway. Its caller is the name of the key, which needs the role client.',
+    options: ['lifetimeMs'],
+    run: createToken,
   },
   list: {
     group: 'The peers file',
@@ -81,7 +92,8 @@ const COMMANDS = {
 
 void runProgram({
   name: 'aeron-key',
-  description: 'Makes keys for encrypted and authenticated UDP, and edits the file of trusted peers',
+  description:
+    'Makes keys for encrypted and authenticated UDP and tokens for gateways, and edits the file of trusted peers',
   arguments: [
     { usage: '<command>', doc: 'what to do' },
     { usage: '[arguments...]', doc: 'arguments of the command' },
@@ -93,16 +105,18 @@ void runProgram({
     role: '--role <role>',
     keyName: '--name <name>',
     addresses: '--addresses <list>',
+    lifetimeMs: '--expires <duration>',
   },
   examples: [
     'aeron-key new node0.key node1.key node2.key --role member --peers peers.txt',
     'aeron-key new shop.key --role client --peers peers.txt',
     'aeron-key new backup.key --role replica --peers peers.txt',
+    'aeron-key token shop.key --expires 30d',
     'aeron-key revoke shop --peers peers.txt',
   ],
   run: async ({ arguments: [command = '', ...names], resolve, print }) => {
-    for (const [text, entry] of findCommand(COMMANDS, command, names).run(names, resolve())) {
-      print(text, { ...entry, fingerprint: idOf(entry) });
+    for (const [text, subject] of findCommand(COMMANDS, command, names).run(names, resolve())) {
+      print(text, 'token' in subject ? subject : { ...subject, fingerprint: idOf(subject) });
     }
     return undefined;
   },
@@ -157,6 +171,12 @@ function showKeys(paths: readonly string[], options: Options): Result[] {
   return paths
     .map((path) => entryOf(path, decodeKey(readPrivateKey(files, path)), options))
     .map((entry) => [formatPeer(entry), entry]);
+}
+
+function createToken([path = '']: readonly string[], { lifetimeMs }: Options): Result[] {
+  const [id, expiresMs] = [randomUUID(), Date.now() + lifetimeMs];
+  const token = issueToken(decodeKey(readPrivateKey(nodePlatform().files, path)), expiresMs, id);
+  return [[token, { token, id, expiresMs }]];
 }
 
 function listPeers(_names: readonly string[], options: Options): Result[] {

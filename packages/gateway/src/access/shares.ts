@@ -62,3 +62,16 @@ export class OpenRate {
     }
   }
 }
+
+/** Runs the tasks of each name one after the other, so that a flood waits behind itself. */
+export class Queues {
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  run<Result>(name: string, task: () => Promise<Result>): Promise<Result> {
+    const result: Promise<Result> = (this.#last.get(name) ?? Promise.resolve())
+      .then(task, task)
+      .finally(() => this.#last.get(name) === result && this.#last.delete(name));
+    this.#last.set(name, result);
+    return result;
+  }
+}

@@ -8,6 +8,7 @@ import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { type ProviderKeys, providerKeys } from './provider-keys.ts';
 import { asCallError, type OnError, refusal, warning } from './refusal.ts';
+import { Queues } from './shares.ts';
 import { Watched } from './watched.ts';
 
 /** The name of a key has no colon. */
@@ -51,8 +52,8 @@ export class Tokens {
   readonly #revoked: Watched<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
   readonly #bearers = new Map<Bearer, Pass>();
-  /** The last check of each network. A flood of false tokens waits behind itself, and takes one thread of the pool. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  /** By network, so that a flood of false tokens takes only one thread of the pool. */
+  readonly #turns = new Queues();
   /** A new map replaces it when keys change. */
   #cache = new Map<string, Pass>();
 
@@ -166,11 +167,7 @@ export class Tokens {
       }
       throw refusal('ABORTED', 'the connection has ended');
     };
-    const turn: Promise<Pass> = (this.#turns.get(network) ?? Promise.resolve())
-      .then(verify, verify)
-      .finally(() => this.#turns.get(network) === turn && this.#turns.delete(network));
-    this.#turns.set(network, turn);
-    return turn;
+    return this.#turns.run(network, verify);
   }
 
   async #verify(token: string): Promise<Pass> {

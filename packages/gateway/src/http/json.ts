@@ -45,11 +45,11 @@ export function toJson(value: unknown, depth = 0): unknown {
 }
 
 /** @throws CallError INVALID_INPUT. */
-export function parseJson(bytes: Uint8Array): unknown {
+export function parseJson(bytes: Uint8Array, what = 'the body'): unknown {
   try {
     return fromJson(JSON.parse(decoder.decode(bytes)), 0);
   } catch (error) {
-    throw refusal('INVALID_INPUT', `the body is not valid JSON: ${messageOf(error)}`);
+    throw refusal('INVALID_INPUT', `${what} is not valid JSON: ${messageOf(error)}`);
   }
 }
 

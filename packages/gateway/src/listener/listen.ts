@@ -3,7 +3,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
+import { createServer, IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
@@ -14,6 +14,7 @@ import { Gate } from '../access/gate.ts';
 import { type OnError, refusal, warning } from '../access/refusal.ts';
 import { Watched } from '../access/watched.ts';
 import { errorBodyOf, statusOf } from '../http/errors.ts';
+import { HttpApi } from '../http/http-api.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
 import type { Entrance } from '../relay/ports.ts';
@@ -27,7 +28,22 @@ const CLOSE_MS = 500;
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
 
+/** Java's client offers an upgrade to HTTP/2 with each request. Node would not serve those as ordinary requests. */
+class Request extends IncomingMessage {
+  /** Node sets it before any field of this class could be initialized. */
+  declare offersUpgrade: boolean;
+
+  get upgrade(): boolean {
+    return this.offersUpgrade && (this.method === 'CONNECT' || this.headers.upgrade?.toLowerCase() === 'websocket');
+  }
+
+  set upgrade(isOffered: boolean) {
+    this.offersUpgrade = isOffered;
+  }
+}
+
 const SERVER_OPTIONS = {
+  IncomingMessage: Request as typeof IncomingMessage,
   headersTimeout: GATEWAY_LIMITS.arrivalMs,
   requestTimeout: GATEWAY_LIMITS.arrivalMs + GATEWAY_LIMITS.drainMs,
   keepAliveTimeout: GATEWAY_LIMITS.idleMs,
@@ -49,7 +65,11 @@ const WEB_SOCKET_OPTIONS = {
   handleProtocols: () => GATEWAY_PROTOCOL,
 };
 
-/** Serves WebSocket and HTTP. @throws ConfigurationError if a file or the address can't be used. */
+/**
+ * Serves WebSocket and HTTP. Commands of the service over HTTP need `serveInputChecks` in some thread.
+ *
+ * @throws ConfigurationError if a file or the address can't be used.
+ */
 export async function listen(
   plan: GatewayPlan,
   entrance: Entrance,
@@ -59,6 +79,7 @@ export async function listen(
   const gate = new Gate({ ...plan, maxConnections }, onError);
   const { server, renewCertificate } = serverOf(plan, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
+  const api = new HttpApi(gate, entrance);
   let warnedMs = Number.NEGATIVE_INFINITY;
   server.on('connection', (socket: Socket) => {
     if (!gate.sockets.add(socket) && performance.now() > warnedMs + WARNING_INTERVAL_MS) {
@@ -67,6 +88,7 @@ export async function listen(
       onError(warning(`the gateway is full, and ends connections that no caller uses: ${facts}`));
     }
   });
+  server.on('request', (request, response) => api.onRequest(request, response));
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     const line = gate.sockets.find(socket);
     const refused = gate.refusalOf(request) ?? protocolRefusalOf(request);
@@ -82,6 +104,7 @@ export async function listen(
   server.on('error', onError);
   const timer = setInterval(() => {
     gate.onSecond();
+    api.clients.onSecond();
     renewCertificate();
   }, CHECK_INTERVAL_MS);
   const host = ['0.0.0.0', '[::]'].includes(plan.host) ? 'localhost' : plan.host;
@@ -96,6 +119,7 @@ export async function listen(
       const overdue = setTimeout(() => gate.sockets.close(), CLOSE_MS);
       await closed;
       clearTimeout(overdue);
+      api.close();
     },
   };
 }

@@ -4,11 +4,11 @@
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */
   connectionCount: 10_000,
-  /** For a new connection to show a token, for the head of a request, and for its body. */
+  /** For a new connection to show a token, and for the head of a request. */
   arrivalMs: 10_000,
   /** Between two requests. Load balancers keep a connection for 60 s, and must be the ones that end it. */
   idleMs: 75_000,
-  /** For a client to take an answer, or a part of an event stream. */
+  /** For a client to send a body, and to take an answer or a part of an event stream. */
   drainMs: 30_000,
   /** The longest value fits, also in base64. */
   bodyLength: 1024 ** 2,

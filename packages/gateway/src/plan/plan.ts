@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks the options of a gateway before anything starts, and refuses those that are unsafe. See ADR 283. */
+import { randomUUID } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ConfigurationError } from '@aeron/base/internal';
 import type { Rules } from '@aeron/services/internal';
@@ -29,6 +30,8 @@ export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 
   readonly origins: readonly string[];
   readonly maxConnections: number;
   readonly service: ServiceOutline;
+  /** The name of the channel to `serveInputChecks`. */
+  readonly checkChannel: string;
 }
 
 type Network = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
@@ -101,6 +104,7 @@ export function planGateway(option: true | string | GatewayOptions, facts: Membe
     revokedFile,
     maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
     service: outlineService(facts.rules),
+    checkChannel: `aeron-gateway-${randomUUID()}`,
   };
 }
 

@@ -1,11 +1,73 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the gateway's thread knows of a service. It has none of its code. */
-import type { Rules } from '@aeron/services/internal';
+import { type JsonSchema, messageOf, type Rules, type Schema, versionsOf } from '@aeron/services/internal';
+import { toJsonSchema } from '@valibot/to-json-schema';
+
+export interface CallOutline {
+  readonly name: string;
+  readonly input: JsonSchema;
+  /** Whether its schema depends on the version that runs. */
+  readonly hasChanged: boolean;
+}
 
 export interface ServiceOutline {
   readonly version: number;
+  readonly commands: readonly CallOutline[];
+  readonly queries: readonly CallOutline[];
+  readonly errors: readonly string[];
 }
 
-export function outlineService({ version }: Rules): ServiceOutline {
-  return { version };
+/** The optional parts of Standard Schema. */
+interface Described {
+  readonly vendor?: string;
+  readonly jsonSchema?: { input(options: { target: string }): JsonSchema };
+}
+
+const TARGET = 'draft-2020-12';
+
+const tagged = (tag: string, text: object) => ({
+  type: 'object' as const,
+  properties: { [tag]: { type: 'string' as const, ...text } },
+  required: [tag],
+  additionalProperties: false,
+});
+
+/** By what a schema of Valibot expects. `http/json.ts` reads these forms. */
+const TAGGED = new Map([
+  ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
+  ['Date', tagged('$date', { format: 'date-time' })],
+  ['Uint8Array', tagged('$bytes', { contentEncoding: 'base64' })],
+]);
+
+export function outlineService(rules: Rules): ServiceOutline {
+  const callsOf = (kind: 'commands' | 'queries') =>
+    Array.from(rules[kind], ([name, { schema }]) => ({
+      name,
+      input: jsonSchemaOf(schema),
+      hasChanged: versionsOf(rules).some((older) => older[kind].get(name)?.schema !== schema),
+    }));
+  const errors = [...rules.errors.keys()];
+  return { version: rules.version, commands: callsOf('commands'), queries: callsOf('queries'), errors };
+}
+
+/** This only describes. So a schema that has no JSON form must not keep a member from starting. */
+function jsonSchemaOf(schema: Schema): JsonSchema {
+  const { vendor, jsonSchema } = schema['~standard'] as Described;
+  try {
+    const described =
+      vendor === 'valibot'
+        ? toJsonSchema(schema as Parameters<typeof toJsonSchema>[0], {
+            target: TARGET,
+            typeMode: 'input',
+            errorMode: 'ignore',
+            overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED.get(valibotSchema.expects)),
+          })
+        : (jsonSchema?.input({ target: TARGET }) ?? { description: `Its schema does not describe itself: ${vendor}` });
+    const text = JSON.stringify({ ...described, $schema: undefined }, (_, value) =>
+      typeof value === 'bigint' ? { $bigint: String(value) } : value,
+    );
+    return JSON.parse(text);
+  } catch (error) {
+    return { description: `Its schema has no form in JSON Schema: ${messageOf(error)}` };
+  }
 }

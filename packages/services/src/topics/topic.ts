@@ -264,7 +264,7 @@ function newConsumerStart(link: TopicLink, from: Position = 'start') {
 }
 
 /** A program must not send its messages to a stranger who has merely been the first to use the name. */
-function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
+export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
     const facts = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;

@@ -8,10 +8,14 @@ const SHOWN_LENGTH = 60;
 
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
 export interface Field<Value = unknown> {
   /** Says what is expected, for errors and for the reference page. */
   readonly doc: string;
   readonly accepts: (value: unknown) => value is Value;
+  /** For the OpenAPI document of a gateway. */
+  readonly schema: JsonSchema;
 }
 
 export type Fields = Readonly<Record<string, Field>>;
@@ -32,51 +36,78 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** @param accepts must return true only for values of the type `Value`. */
-export function field<Value>(doc: string, accepts: (value: unknown) => boolean): Field<Value> {
-  return { doc, accepts: accepts as Field<Value>['accepts'] };
+export function field<Value>(doc: string, accepts: (value: unknown) => boolean, schema: JsonSchema = {}): Field<Value> {
+  return { doc, schema, accepts: accepts as Field<Value>['accepts'] };
 }
 
-export const COUNT = field<number>('a whole number', isCount);
-export const NAME = field<string>(`a name of ${NAME_RULE}`, isName);
-export const FLAG = field<boolean>('true or false', (value) => typeof value === 'boolean');
+export const COUNT = field<number>('a whole number', isCount, {
+  type: 'integer',
+  minimum: 0,
+  maximum: Number.MAX_SAFE_INTEGER,
+});
+export const NAME = field<string>(`a name of ${NAME_RULE}`, isName, {
+  type: 'string',
+  minLength: 1,
+  maxLength: MAX_NAME_LENGTH,
+});
+export const FLAG = field<boolean>('true or false', (value) => typeof value === 'boolean', { type: 'boolean' });
 export const BYTES = field<Uint8Array>('bytes', (value) => value instanceof Uint8Array);
 
 export function between(min: number, max = Number.POSITIVE_INFINITY): Field<number> {
   const doc = `a whole number from ${min}${Number.isFinite(max) ? ` to ${max}` : ''}`;
-  return field(doc, (value) => COUNT.accepts(value) && value >= min && value <= max);
+  const schema = { type: 'integer', minimum: min, maximum: Math.min(max, Number.MAX_SAFE_INTEGER) };
+  return field(doc, (value) => COUNT.accepts(value) && value >= min && value <= max, schema);
 }
 
 export function textUpTo(maxLength: number): Field<string> {
   return field(
     `a text of up to ${maxLength} characters`,
     (value) => typeof value === 'string' && value.length <= maxLength,
+    { type: 'string', maxLength },
   );
 }
 
 export function matching(doc: string, pattern: RegExp): Field<string> {
-  return field(doc, (value) => typeof value === 'string' && pattern.test(value));
+  return field(doc, (value) => typeof value === 'string' && pattern.test(value), {
+    type: 'string',
+    pattern: pattern.source,
+  });
 }
 
 export function oneOf<const Word extends string>(...words: readonly Word[]): Field<Word> {
-  return field(words.map((word) => `"${word}"`).join(' or '), (value) => words.some((word) => word === value));
+  return field(words.map((word) => `"${word}"`).join(' or '), (value) => words.some((word) => word === value), {
+    enum: words,
+  });
 }
 
 export function either<Kinds extends readonly Field[]>(...kinds: Kinds): Field<ValueOf<Kinds[number]>> {
-  return field(kinds.map(({ doc }) => doc).join(' or '), (value) => kinds.some((kind) => kind.accepts(value)));
+  return field(kinds.map(({ doc }) => doc).join(' or '), (value) => kinds.some((kind) => kind.accepts(value)), {
+    anyOf: kinds.map(({ schema }) => schema),
+  });
 }
 
 export function orNull<Value>(kind: Field<Value>): Field<Value | null> {
-  return field(`nil or ${kind.doc}`, (value) => value === null || kind.accepts(value));
+  return field(`nil or ${kind.doc}`, (value) => value === null || kind.accepts(value), {
+    anyOf: [kind.schema, { type: 'null' }],
+  });
 }
 
 export function listOf<Value>(maxCount: number, item: Field<Value>): Field<readonly Value[]> {
   const doc = `a list of up to ${maxCount} items, each ${item.doc}`;
-  return field(doc, (value) => Array.isArray(value) && value.length <= maxCount && value.every(item.accepts));
+  return field(doc, (value) => Array.isArray(value) && value.length <= maxCount && value.every(item.accepts), {
+    type: 'array',
+    maxItems: maxCount,
+    items: item.schema,
+  });
 }
 
 /** A map that has all of these fields, and no other. */
 export function mapOf<Named extends Fields>(fields: Named): Field<ValuesOf<Named>> {
-  return field(`{ ${Object.keys(fields).join(', ')} }`, (value) => fieldProblemOf(fields, value) === undefined);
+  return field(
+    `{ ${Object.keys(fields).join(', ')} }`,
+    (value) => fieldProblemOf(fields, value) === undefined,
+    objectSchemaOf(fields, Object.keys(fields)),
+  );
 }
 
 /** A map that has any of these fields, and no other. */
@@ -85,7 +116,13 @@ export function someOf<Named extends Fields>(fields: Named): Field<Partial<Value
   return field(
     `a map with any of ${Object.keys(fields).join(', ')}`,
     (value) => isMap(value) && Object.entries(value).every(([name, item]) => known.get(name)?.accepts(item)),
+    objectSchemaOf(fields, []),
   );
+}
+
+function objectSchemaOf(fields: Fields, required: readonly string[]): JsonSchema {
+  const properties = Object.fromEntries(Object.entries(fields).map(([name, { schema }]) => [name, schema]));
+  return { type: 'object', properties, required, additionalProperties: false };
 }
 
 /** @returns a sentence about the first field that is unknown, missing or invalid; undefined if the input is valid. */

@@ -11,6 +11,7 @@ import { type Program, type ProgramCall, runProgram } from '@aeron/core/program'
 import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
+import { GATEWAY_OPTION_NAMES, gatewayOf } from '../tool/gateway-settings.ts';
 import { PLACES, RIGHTS } from '../tool/texts.ts';
 import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '../tool/tool-settings.ts';
 
@@ -23,7 +24,7 @@ const ALL: Readonly<
   serve: {
     group: 'Server',
     doc: 'Runs a member. On three machines, give each --self and --peers.',
-    options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS],
+    options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS, ...GATEWAY_OPTION_NAMES],
     onlyLogs: true,
     run: (call) => runServer(call, call.resolve()),
   },
@@ -107,10 +108,22 @@ function asUsageError(error: unknown): never {
 
 async function runServer({ signal, sources }: Call, settings: ToolSettings): Promise<undefined> {
   const { self, peers, directory, join, standby, health, securityKeyFile, securityPeersFile } = settings;
-  const options = { self, peers, directory, join, health, securityKeyFile, securityPeersFile };
+  const options = {
+    self,
+    peers,
+    directory,
+    join,
+    health,
+    securityKeyFile,
+    securityPeersFile,
+    gateway: gatewayOf(settings),
+  };
   optimiseEarly();
   const member = await serve({ ...options, standby: standby || undefined, properties: sources.properties });
   console.log(`member ${member.memberId} of the topic server is running at ${self ?? 'localhost:9000'}`);
+  if (member.gatewayUrl !== undefined) {
+    console.log(`its gateway is at ${member.gatewayUrl}`);
+  }
   await Promise.race([member.closed, signal.aborted || once(signal, 'abort')]);
   await member.close();
   return undefined;

@@ -3,6 +3,7 @@
 
 import { clusterToolSettings } from '@aeron/cluster/internal';
 import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import { GATEWAY_OPTIONS, gatewaySettings } from './gateway-settings.ts';
 
 const { catchupEndpoint, follow, isDryRun, isQuick, keepLast, keepWithinMs, pointId } = clusterToolSettings.rows;
 
@@ -42,6 +43,7 @@ export const toolSettings = settingsTable({
     doc: 'A member that joins does not vote. A client reads at the standby in --peers.',
   }),
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
+  ...gatewaySettings.rows,
   securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
   securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
   timeoutMs: durationInMs({ default: '10s', doc: 'How long a client tries to reach the server.' }),
@@ -92,6 +94,7 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   join: '--join <addresses>',
   standby: '--standby',
   health: '--health <host:port>',
+  ...GATEWAY_OPTIONS,
   securityKeyFile: '--security-key-file <path>',
   securityPeersFile: '--security-peers-file <path>',
   timeoutMs: '--timeout <duration>',

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+import { OpenRate, Shares } from './shares.ts';
+import { networkOf } from './sockets.ts';
+
+it('each caller leaves room for the next', () => {
+  const shares = new Shares('limit', 16);
+  shares.add('a', 12);
+  expect(() => shares.add('a', 1)).toThrow('caller=a held=12 limit=16');
+  shares.add('b', 3);
+  expect(() => shares.add('b', 1)).toThrow('LIMIT_REACHED');
+  shares.add('a', -12);
+  shares.add('b', 9);
+});
+
+it('a caller opens a burst of sessions, and then only some in each second', () => {
+  const rate = new OpenRate(1000);
+  for (const length of [1000, 200]) {
+    Array.from({ length }, () => rate.count('a'));
+    expect(() => rate.count('a')).toThrow('too often');
+    rate.count('b');
+    rate.onSecond();
+  }
+});
+
+it('the addresses of one IPv6 network count as one', () => {
+  const addresses = ['2001:db8::1', '2001:db8::2:2', '2001:db8:0:1::1', '::ffff:10.0.0.1', '::ffff:10.0.0.2'];
+  expect(new Set(addresses.map(networkOf)).size).toBe(4);
+});

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The routes that follow from the table of built-in calls, and from the commands and queries of the service. */
+import {
+  ACTIVATE,
+  BATCH_LENGTH,
+  BUILT_IN_CALLS,
+  type BuiltInName,
+  type CallRow,
+  type Field,
+  isBuiltInQuery,
+  NEEDED_RIGHTS,
+  type Request,
+  SET_LIMIT,
+  type ServiceStatus,
+  STATUS,
+} from '@aeron/services/internal';
+import type { CallOutline, ServiceOutline } from '../plan/service-outline.ts';
+import { JSON_TYPE } from './exchange.ts';
+import type { InputChecker } from './input-checker.ts';
+import { parseJson, toJson } from './json.ts';
+import { idempotencyKey, type Parameter, type Route, type RouteCall, route } from './route.ts';
+import { ANY_VALUE } from './topic-routes.ts';
+
+/**
+ * These carry records, or belong to a session, which all requests of a caller share and no other gateway knows. The
+ * routes for topics and work use them. A call that has a `reader` is left out for the same reason.
+ */
+const WITHOUT_ROUTE: readonly string[] = [
+  'hello',
+  'announce',
+  'aeron.publish',
+  'aeron.follow',
+  'aeron.acquire',
+  'aeron.commit',
+  'aeron.commitLate',
+  'aeron.join',
+  'aeron.take',
+  'aeron.finish',
+];
+const REQUEST_TYPES: Partial<Record<BuiltInName, number>> = { status: STATUS, activate: ACTIVATE, setLimit: SET_LIMIT };
+/** Only fields whose default can do no harm have one. */
+const DEFAULTS: Readonly<Record<string, unknown>> = {
+  after: '',
+  maxLength: BATCH_LENGTH,
+  settings: {},
+  fromId: 0,
+  isSentBack: false,
+  isForced: false,
+};
+const KEY = idempotencyKey('Commands of this caller with the same key run once, and all get the first result.');
+
+export const BUILT_IN_ROUTES = Object.entries<CallRow>(BUILT_IN_CALLS)
+  .filter(([name, { fields }]) => !WITHOUT_ROUTE.includes(name) && !('reader' in fields))
+  .map(([name, row]) => builtInRoute(name as BuiltInName, row));
+
+function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: CallRow): Route {
+  const parameters = Object.entries<Field>(fields)
+    .filter(([field]) => !(kind === 'request' && field === 'id'))
+    .map(([field, kind]): [string, Parameter] => [
+      field,
+      { in: 'body', kind, ...(field in DEFAULTS && { default: DEFAULTS[field] }) },
+    ]);
+  return {
+    id: name,
+    method: 'POST',
+    path: `/calls/${name}`,
+    doc: `${doc} Who may call it: ${NEEDED_RIGHTS[right]}`,
+    isQuery: kind === 'query' || name === 'status',
+    parameters: Object.fromEntries(parameters),
+    result: { description: result.doc },
+    async run({ link, signal }, input) {
+      if (isBuiltInQuery(name)) {
+        return toJson(await link.query(name, input as never, { signal }));
+      }
+      const answer = await (kind === 'command'
+        ? link.calls.command(name, undefined, input, { signal })
+        : link.calls.ask((id) => ({ type: REQUEST_TYPES[name], id, ...input }) as Request, name, { signal }));
+      return toJson(result.unpack(answer));
+    },
+  };
+}
+
+export function serviceRoutes({ commands, queries, version: newest }: ServiceOutline, checker: InputChecker): Route[] {
+  const commandRoute = (outline: CallOutline) =>
+    route({
+      ...factsOf('commands', outline),
+      parameters: KEY,
+      async run(call, { 'idempotency-key': idempotencyKey }) {
+        const { link, signal, exchange } = call;
+        const { name, hasChanged } = outline;
+        const version = hasChanged ? await runningVersionOf(call) : newest;
+        const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
+        const stored = await checker.check(exchange, ask);
+        return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
+      },
+    });
+  const queryRoute = (outline: CallOutline) =>
+    route({
+      ...factsOf('queries', outline),
+      parameters: {},
+      run: (call) =>
+        call.link.calls.query(outline.name, ANY_VALUE, inputOf(call), { signal: call.signal }).then(toJson),
+    });
+  return [...commands.map(commandRoute), ...queries.map(queryRoute)];
+}
+
+function factsOf(kind: 'commands' | 'queries', { name, input }: CallOutline) {
+  return {
+    id: `${kind}.${name}`,
+    method: 'POST',
+    path: `/${kind}/${encodeSegment(name)}`,
+    doc: `Calls ${name}. The body is its input. Without a body, the input is undefined.`,
+    isQuery: kind === 'queries',
+    content: { [JSON_TYPE]: input },
+    result: { description: 'what the handler returns, or null' },
+  } as const;
+}
+
+/** One spelling for each part of a path, without the characters that mean something to the router. */
+export function encodeSegment(text: string): string {
+  return encodeURIComponent(text).replaceAll('*', '%2A');
+}
+
+function inputOf({ body }: RouteCall): unknown {
+  return body.length === 0 ? undefined : parseJson(body);
+}
+
+async function runningVersionOf({ link, signal }: RouteCall): Promise<number> {
+  return ((await link.calls.ask((id) => ({ type: STATUS, id }), 'status', { signal })) as ServiceStatus).version;
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One ordinary client for each caller that uses HTTP. It reaches the relay through a pipe, as a WebSocket does. */
+import { AeronError, isAeronError } from '@aeron/base/internal';
+import {
+  CallError,
+  Calls,
+  type CallTransport,
+  type ClientHost,
+  encodeControlFrame,
+  messageOf,
+  type OpenFrameSocket,
+  openGatewayTransport,
+  portableHost,
+  TopicLink,
+} from '@aeron/services/internal';
+import { type OnError, refusal } from '../access/refusal.ts';
+import type { Entrance } from '../relay/ports.ts';
+
+const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
+/** Longer than an election. */
+const CONNECT_MS = 15_000;
+const IDLE_MS = 60_000;
+const MAX_IDLE_COUNT = 1000;
+
+export interface Client {
+  readonly link: TopicLink;
+  readonly transport: CallTransport;
+}
+
+interface Entry {
+  readonly opened: Promise<Client>;
+  readonly closing: AbortController;
+  useCount: number;
+}
+
+export class Clients {
+  readonly #entrance: Entrance;
+  readonly #host: ClientHost;
+  readonly #entries = new Map<string, Entry>();
+  /** Since when a caller has no request, oldest first. */
+  readonly #idleMs = new Map<string, number>();
+
+  constructor(entrance: Entrance, onError: OnError) {
+    this.#entrance = entrance;
+    // Each of thousands of clients would report a restore. The requests that it ends get their own errors.
+    this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_HISTORY_CHANGED') || onError(error));
+  }
+
+  /** @throws CallError. */
+  async use<Result>(caller: string, run: (client: Client) => Promise<Result>): Promise<Result> {
+    const entry = this.#entries.get(caller) ?? this.#open(caller);
+    entry.useCount++;
+    this.#idleMs.delete(caller);
+    try {
+      return await run(await entry.opened);
+    } catch (error) {
+      // A transport whose caller the cluster has refused never connects again.
+      if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
+        this.#forget(caller);
+      }
+      throw error;
+    } finally {
+      if (--entry.useCount === 0 && this.#entries.get(caller) === entry) {
+        this.#idleMs.set(caller, performance.now());
+      }
+    }
+  }
+
+  onSecond(): void {
+    for (const [caller, idleMs] of this.#idleMs) {
+      if (this.#idleMs.size > MAX_IDLE_COUNT || performance.now() > idleMs + IDLE_MS) {
+        this.#forget(caller);
+      }
+    }
+  }
+
+  close(): void {
+    this.#entries.forEach((_, caller) => void this.#forget(caller));
+  }
+
+  #forget(caller: string): void {
+    this.#entries.get(caller)?.closing.abort();
+    this.#entries.delete(caller);
+    this.#idleMs.delete(caller);
+  }
+
+  #open(caller: string): Entry {
+    const closing = new AbortController();
+    const { signal } = closing;
+    const plan = { open: pipeTo(this.#entrance, caller), host: this.#host, timeoutMs: CONNECT_MS, signal };
+    const opened = openGatewayTransport(plan).then(
+      (transport) => {
+        signal.addEventListener('abort', () => void transport.close());
+        // It registers with its first command, so a caller that only reads costs the service no memory.
+        return { transport, link: new TopicLink(transport, new Calls(transport)) };
+      },
+      (error) => {
+        this.#forget(caller);
+        throw error instanceof CallError ? error : refusal('UNAVAILABLE', messageOf(error));
+      },
+    );
+    const entry = { opened, closing, useCount: 0 };
+    this.#entries.set(caller, entry);
+    return entry;
+  }
+}
+
+/** Neither end may be called back while it sends, so all that goes to the client waits for a microtask. */
+function pipeTo(entrance: Entrance, caller: string): OpenFrameSocket {
+  return (listener) => {
+    const socket = {
+      bufferedLength: 0,
+      send: (frame: Uint8Array) => frame[0] === OPEN_KIND || connection.onFrame(frame),
+      close: () => connection.close(),
+    };
+    listener.onOpen();
+    const connection = entrance.accept(caller, {
+      bufferedLength: 0,
+      send: (frame) => queueMicrotask(() => listener.onFrame(frame)),
+      pause() {
+        socket.bufferedLength = Number.POSITIVE_INFINITY;
+      },
+      resume() {
+        socket.bufferedLength = 0;
+      },
+      close: () => queueMicrotask(() => listener.onClose(new AeronError('CLOSED', 'the relay has ended the session'))),
+    });
+    return socket;
+  };
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One HTTP request with its answer. It bounds the time and the memory that both take. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { CallError } from '@aeron/services/internal';
+import { type Gate, Visit } from '../access/gate.ts';
+import { asCallError, refusal, textOf } from '../access/refusal.ts';
+import type { Line } from '../access/sockets.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import { errorBodyOf, RequestError, statusOf } from './errors.ts';
+
+export const JSON_TYPE = 'application/json';
+export const STREAM_TYPE = 'text/event-stream';
+/** An answer up to this length is never refused, so that a caller at its limit still learns what has happened. */
+const FREE_LENGTH = 4096;
+/** Proxies end a response that is silent for a minute. */
+const HEARTBEAT_MS = 15_000;
+/** What a piece of a body takes in memory besides its bytes. */
+const CHUNK_OVERHEAD_LENGTH = 256;
+const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
+
+export class Exchange extends Visit {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly #ending = new AbortController();
+  #isRunning = true;
+  #isClosed = false;
+  #mayHaveApplied = false;
+  /** The heartbeat of a stream, or the deadline for the rest of an answer. */
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(gate: Gate, line: Line, request: IncomingMessage, response: ServerResponse) {
+    super(gate, line, request);
+    this.request = request;
+    this.response = response;
+    response.on('close', () => this.onClose());
+  }
+
+  /** Fires when the client has gone, or is served no longer. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  /** The request counts for its caller until the work has ended. Otherwise hanging up would lift all limits. */
+  async run(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#fail(asCallError(error, this.gate.onError));
+    }
+    this.#isRunning = false;
+    if (this.#isClosed) {
+      super.onClose();
+    }
+  }
+
+  /** From now on, an answer that the gateway cuts short has the outcome `unknown`. */
+  beginChange(): void {
+    this.signal.throwIfAborted();
+    this.#mayHaveApplied = true;
+  }
+
+  end(reason: CallError): void {
+    this.#fail(this.#mayHaveApplied ? new CallError(reason.code, textOf(reason), { outcome: 'unknown' }) : reason);
+    this.#ending.abort(reason);
+  }
+
+  override onClose(): void {
+    this.hasEnded = true;
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    if (this.#isRunning) {
+      this.#ending.abort(CLIENT_HAS_GONE);
+    } else {
+      super.onClose();
+    }
+  }
+
+  /** @throws CallError. */
+  body(): Promise<Buffer> {
+    const { request } = this;
+    const chunks: Buffer[] = [];
+    let length = 0;
+    requireShort(Number(request.headers['content-length'] ?? 0));
+    return this.#until((done, fail) => {
+      const onData = (chunk: Buffer): void => {
+        try {
+          length += chunk.length;
+          requireShort(length);
+          this.hold(CHUNK_OVERHEAD_LENGTH + chunk.length);
+          chunks.push(chunk);
+        } catch (error) {
+          request.off('data', onData);
+          chunks.length = 0;
+          fail(error);
+        }
+      };
+      request.on('data', onData).on('end', () => done(Buffer.concat(chunks.splice(0))));
+    });
+  }
+
+  answer(status: number, json: string): void {
+    if (this.hasEnded) {
+      return;
+    }
+    const length = Buffer.byteLength(json);
+    try {
+      this.hold(length > FREE_LENGTH ? length : 0);
+    } catch (error) {
+      this.end(asCallError(error, this.gate.onError));
+      return;
+    }
+    // A stranger's connection has a short deadline, which could hit its next request.
+    this.response.shouldKeepAlive &&= this.caller !== undefined;
+    this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
+    this.#finish(json);
+  }
+
+  /** Sends a part of an event stream, and waits until that has left. @throws CallError. */
+  async stream(text: string): Promise<void> {
+    const { response } = this;
+    const length = Buffer.byteLength(text);
+    this.signal.throwIfAborted();
+    this.hold(length);
+    if (!response.headersSent) {
+      response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' });
+      this.#timer = setInterval(() => response.writableLength === 0 && response.write(':\n\n'), HEARTBEAT_MS);
+    }
+    const deadline = this.#deadline();
+    await this.#until((done) => response.write(text, done)).finally(() => clearTimeout(deadline));
+    this.hold(-length);
+  }
+
+  #fail(error: CallError): void {
+    if (this.hasEnded) {
+      return;
+    }
+    if (this.response.headersSent) {
+      // An EventSource has an event "error" of its own.
+      this.#finish(`event: failure\ndata: ${errorBodyOf(error)}\n\n`);
+      return;
+    }
+    const status = statusOf(error);
+    if (status === 401) {
+      this.response.setHeader('www-authenticate', 'Bearer');
+    } else if (status === 429 || status === 503) {
+      this.response.setHeader('retry-after', '1');
+    }
+    this.answer(status, errorBodyOf(error));
+  }
+
+  #finish(text: string): void {
+    this.hasEnded = true;
+    clearTimeout(this.#timer);
+    this.#timer = this.#deadline();
+    this.response.end(text);
+  }
+
+  #deadline(): NodeJS.Timeout {
+    return setTimeout(() => this.request.socket.destroy(), GATEWAY_LIMITS.drainMs);
+  }
+
+  /** Waits for the socket, which may never call back. */
+  #until<Result>(begin: (done: (result: Result) => void, fail: (error: unknown) => void) => void): Promise<Result> {
+    const { signal } = this;
+    let onAbort: () => void;
+    return new Promise<Result>((resolve, reject) => {
+      onAbort = () => reject(signal.reason);
+      signal.throwIfAborted();
+      signal.addEventListener('abort', onAbort);
+      begin(resolve, reject);
+    }).finally(() => signal.removeEventListener('abort', onAbort));
+  }
+}
+
+function requireShort(length: number): void {
+  if (length > GATEWAY_LIMITS.bodyLength) {
+    throw new RequestError(413, `the body is too long: length=${length} maxLength=${GATEWAY_LIMITS.bodyLength}`);
+  }
+}

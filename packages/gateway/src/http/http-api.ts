@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Takes an HTTP request through the checks, and to its route. See ADR 285. */
+import { isUtf8 } from 'node:buffer';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { TrieRouter } from 'hono/router/trie-router';
+import type { Gate } from '../access/gate.ts';
+import { refusal } from '../access/refusal.ts';
+import { GATEWAY_LIMITS } from '../plan/limits.ts';
+import type { Entrance } from '../relay/ports.ts';
+import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
+import { Clients } from './clients.ts';
+import { RequestError } from './errors.ts';
+import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
+import { InputChecker } from './input-checker.ts';
+import { parseJson } from './json.ts';
+import { openApiOf } from './openapi.ts';
+import { type Route, valuesOf } from './route.ts';
+import { TOPIC_ROUTES } from './topic-routes.ts';
+import { WORK_ROUTES } from './work-routes.ts';
+
+const TOKEN_PARAMETER = 'access_token';
+const NO_BODY = Buffer.alloc(0);
+
+export class HttpApi {
+  readonly clients: Clients;
+  readonly #checker: InputChecker;
+  readonly #gate: Gate;
+  readonly #entrance: Entrance;
+  readonly #router = new TrieRouter<Route>();
+  readonly #openApi: string;
+
+  constructor(gate: Gate, entrance: Entrance) {
+    this.#checker = new InputChecker(gate.plan.checkChannel);
+    const ofService = serviceRoutes(gate.plan.service, this.#checker);
+    const routes = [...ofService, ...TOPIC_ROUTES, ...WORK_ROUTES, ...BUILT_IN_ROUTES];
+    this.clients = new Clients(entrance, gate.onError);
+    this.#gate = gate;
+    this.#entrance = entrance;
+    this.#openApi = JSON.stringify(openApiOf(routes, gate.plan));
+    for (const each of routes) {
+      this.#router.add('ALL', each.path.replace(/\{(\w+)\}/g, ':$1'), each);
+    }
+  }
+
+  close(): void {
+    this.clients.close();
+    this.#checker.close();
+  }
+
+  onRequest(request: IncomingMessage, response: ServerResponse): void {
+    const line = this.#gate.sockets.find(request.socket);
+    if (line === undefined || line.requests.size >= GATEWAY_LIMITS.pipelinedCount) {
+      request.socket.destroy();
+      return;
+    }
+    const exchange = new Exchange(this.#gate, line, request, response);
+    void exchange.run(() => this.#serve(exchange));
+  }
+
+  async #serve(exchange: Exchange): Promise<void> {
+    const { request, response, signal } = exchange;
+    const [path = '', search] = (request.url ?? '').split(/\?(.*)/);
+    response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
+    if (path === '/ready') {
+      // Anybody may ask, so the answer does not have the cause, which names members.
+      const isReady = this.#entrance.obstacle === undefined;
+      return exchange.answer(isReady ? 200 : 503, JSON.stringify({ isReady }));
+    }
+    const refused = this.#gate.refusalOf(request);
+    if (refused !== undefined) {
+      throw refused;
+    }
+    if (allowOrigin(exchange) === 'preflight') {
+      return exchange.answer(200, '{}');
+    }
+    const query = new URLSearchParams(search);
+    const { caller } = await exchange.admit(takeToken(request, query));
+    if (path === '/openapi.json' && request.method === 'GET') {
+      return exchange.answer(200, this.#openApi);
+    }
+    const [found, names] = this.#find(exchange, path);
+    const body = found.method === 'POST' ? await exchange.body() : NO_BODY;
+    const mediaType = mediaTypeOf(found, request, body);
+    const input = {
+      ...valuesOf(found.parameters, 'path', names),
+      ...valuesOf(found.parameters, 'query', queryValuesOf(found, query)),
+      ...valuesOf(found.parameters, 'header', headerValuesOf(found, request)),
+      ...valuesOf(found.parameters, 'body', found.content === undefined && body.length > 0 ? parseJson(body) : {}),
+    };
+    signal.throwIfAborted();
+    return this.clients.use(caller, async (client) => {
+      if (!found.isQuery) {
+        exchange.beginChange();
+      }
+      const result = await found.run({ ...client, exchange, signal, body, mediaType }, input);
+      exchange.answer(200, JSON.stringify(result ?? null));
+    });
+  }
+
+  /** @returns the route, and the names in the path. */
+  #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
+    const [matches] = this.#router.match(
+      'ALL',
+      path.replace(/[^/]+/g, (part) => encodeSegment(decoded(part))),
+    );
+    const [found, names = {}] = matches.find(([each]) => each.method === method) ?? [];
+    if (found !== undefined) {
+      return [found, Object.fromEntries(Object.entries(names).map(([name, part]) => [name, decoded(String(part))]))];
+    }
+    if (matches.length === 0) {
+      throw refusal('UNKNOWN_CALL', `there is no such route: path=${path.slice(0, 200)}. /openapi.json lists them all`);
+    }
+    const allowed = matches.map(([each]) => each.method).join(', ');
+    response.setHeader('allow', allowed);
+    throw new RequestError(405, `the route has no such method: method=${method}. Use ${allowed}`);
+  }
+}
+
+/** The gate has accepted the origin. No cookie counts here, so credentials are never allowed. */
+function allowOrigin({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
+  if (headers.origin === undefined) {
+    return 'request';
+  }
+  response.setHeader('access-control-allow-origin', headers.origin).setHeader('vary', 'origin');
+  if (method !== 'OPTIONS') {
+    return 'request';
+  }
+  response
+    .setHeader('access-control-allow-methods', 'GET, POST')
+    .setHeader('access-control-allow-headers', 'authorization, *')
+    .setHeader('access-control-allow-private-network', 'true')
+    .setHeader('access-control-max-age', '600');
+  return 'preflight';
+}
+
+/** Proxies log URLs. So only an event stream may have its token there, because an EventSource can set no header. */
+function takeToken({ method, headers }: IncomingMessage, query: URLSearchParams): string | undefined {
+  const inUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE) ? query.get(TOKEN_PARAMETER) : null;
+  query.delete(TOKEN_PARAMETER);
+  return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? inUrl ?? undefined;
+}
+
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    throw refusal('INVALID_INPUT', `the path has a malformed escape: part=${part.slice(0, 200)}`);
+  }
+}
+
+/** `curl -d` calls JSON a form. If that passed for bytes, a new topic would refuse values from then on. */
+function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
+  const known = content === undefined ? [JSON_TYPE] : Object.keys(content);
+  const { 'content-type': given = '', 'content-encoding': encoding = 'identity' } = headers;
+  const mediaType = given.replace(/;.*/, '').trim().toLowerCase();
+  if (encoding !== 'identity') {
+    throw new RequestError(415, `the gateway takes no compressed body: content-encoding=${encoding}`);
+  }
+  if (body.length > 0 && !known.includes(mediaType)) {
+    throw new RequestError(415, `expected ${known.join(' or ')}: content-type=${given}. With curl, use --json`);
+  }
+  return known.includes(mediaType) ? mediaType : JSON_TYPE;
+}
+
+function queryValuesOf({ parameters }: Route, query: URLSearchParams): object {
+  const values = new Map<string, unknown>();
+  for (const [name, text] of query) {
+    if (values.has(name)) {
+      throw refusal('INVALID_INPUT', `the query has a parameter twice: name=${name}`);
+    }
+    const isNumber = Object.hasOwn(parameters, name) && /^\d+$/.test(text) && !parameters[name]?.kind.accepts(text);
+    values.set(name, isNumber ? Number(text) : text);
+  }
+  return Object.fromEntries(values);
+}
+
+/** A key that has no effect must not pass where the client would rely on it. */
+function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
+  const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');
+  const given = [...names, ...(isQuery ? [] : ['idempotency-key'])].filter((name) => name in headers);
+  return Object.fromEntries(given.map((name) => [name, utf8Of(String(headers[name]))]));
+}
+
+/** Node reads a header as Latin-1. A key in UTF-8 must be the same as for our client. */
+function utf8Of(header: string): string {
+  const bytes = Buffer.from(header, 'latin1');
+  return isUtf8(bytes) ? bytes.toString() : header;
+}

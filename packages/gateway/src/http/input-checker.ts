@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Asks the thread of the service to run the schemas of commands. The callers take turns. */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { BroadcastChannel } from 'node:worker_threads';
+import { DEFAULT_TIMEOUT_MS, LONGEST_MESSAGE } from '@aeron/services/internal';
+import { refusal } from '../access/refusal.ts';
+import { Queues } from '../access/shares.ts';
+import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';
+import type { Exchange } from './exchange.ts';
+
+/** No permission has been checked yet. So this work gets at most a quarter of the time of that thread. */
+const REST_PER_WORK = 3;
+const MIN_REST_MS = 4;
+
+export class InputChecker {
+  readonly #channelName: string;
+  #channel: BroadcastChannel | undefined;
+  readonly #ofCallers = new Queues();
+  readonly #ofAll = new Queues();
+  #restUntilMs = 0;
+
+  constructor(channelName: string) {
+    this.#channelName = channelName;
+  }
+
+  close(): void {
+    this.#channel?.close();
+  }
+
+  /**
+   * @param questionOf is called in its turn, because parsed JSON can take many times the memory of its text.
+   * @returns the input as it goes into the log.
+   * @throws CallError.
+   */
+  check(exchange: Exchange, questionOf: () => InputQuestion): Promise<unknown> {
+    const { caller = '', signal } = exchange;
+    const onTimeout = (): void =>
+      exchange.end(
+        refusal('TIMEOUT', `the service of this member has not checked the input: timeoutMs=${DEFAULT_TIMEOUT_MS}`),
+      );
+    const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
+    return this.#ofCallers
+      .run(caller, () => this.#ofAll.run('', () => this.#ask(questionOf, signal)))
+      .finally(() => clearTimeout(timer));
+  }
+
+  async #ask(questionOf: () => InputQuestion, signal: AbortSignal): Promise<unknown> {
+    const restMs = this.#restUntilMs - performance.now();
+    if (restMs >= MIN_REST_MS) {
+      await pause(restMs);
+    }
+    signal.throwIfAborted();
+    const question = questionOf();
+    const startMs = Math.max(this.#restUntilMs, performance.now());
+    const { stored, failure, durationMs } = await new Promise<InputAnswer>((resolve) => {
+      // The answer to a thread that has failed may still come.
+      const id = randomUUID();
+      this.#channel ??= new BroadcastChannel(this.#channelName);
+      this.#channel.onmessage = (event) => {
+        const [answeredId, answer] = (event as { data: [string, InputAnswer] }).data;
+        if (answeredId === id) {
+          resolve(answer);
+        }
+      };
+      this.#channel.postMessage([id, question]);
+    });
+    this.#restUntilMs = startMs + (1 + REST_PER_WORK) * durationMs;
+    if (failure !== undefined) {
+      throw refusal(failure.code, `${question.name}: ${failure.text.slice(0, LONGEST_MESSAGE)}`);
+    }
+    return stored;
+  }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The OpenAPI document of a gateway, from its routes. */
+import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/services/internal';
+import type { GatewayPlan } from '../plan/plan.ts';
+import { DECLARED_STATUS, STATUSES } from './errors.ts';
+import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
+import { objectOf, type Parameter, type Route } from './route.ts';
+
+const DESCRIPTION =
+  'What JSON lacks is written as {"$bytes": base64}, {"$bigint": digits}, {"$date": ISO 8601} and {"$number": "NaN"}.';
+const STREAM = {
+  type: 'string',
+  description: 'Each event has a message as its data, and the checkpoint as its id. The event "failure" has an error.',
+};
+
+export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayPlan): object {
+  const paths: Record<string, object> = {};
+  const schemas: Record<string, JsonSchema> = { Error: errorSchemaOf(service.errors) };
+  /** A schema that refers to its own parts needs a place in the document. */
+  const placed = (schema: JsonSchema): JsonSchema => {
+    const name = `Input${Object.keys(schemas).length}`;
+    const $ref = `#/components/schemas/${name}`;
+    const text = JSON.stringify(schema);
+    if (!text.includes('"$ref":"#')) {
+      return schema;
+    }
+    schemas[name] = JSON.parse(text.replaceAll('"$ref":"#', `"$ref":"${$ref}`));
+    return { $ref };
+  };
+  for (const each of routes) {
+    paths[each.path] = { ...paths[each.path], [each.method.toLowerCase()]: operationOf(each, placed) };
+  }
+  const content = { [JSON_TYPE]: { schema: { $ref: '#/components/schemas/Error' } } };
+  return {
+    openapi: '3.1.0',
+    info: { title: 'Aeron gateway', version: String(service.version), description: DESCRIPTION },
+    paths,
+    security: needsTokens ? [{ token: [] }] : [],
+    components: {
+      schemas,
+      responses: { Error: { description: 'The call has failed.', content } },
+      securitySchemes: { token: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT' } },
+    },
+  };
+}
+
+function operationOf(route: Route, placed: (schema: JsonSchema) => JsonSchema): object {
+  const rows = Object.entries(route.parameters);
+  const fields = rows.filter(([, row]) => row.in === 'body');
+  const required = fields.filter(([, row]) => !('default' in row)).map(([name]) => name);
+  const body = objectOf(Object.fromEntries(fields.map(([name, row]) => [name, schemaOf(row)])), required);
+  const content = Object.entries(route.content ?? { [JSON_TYPE]: { ...body, additionalProperties: false } });
+  return {
+    operationId: route.id,
+    tags: [route.path.split('/')[1]],
+    description: route.doc,
+    parameters: rows
+      .filter(([, row]) => row.in !== 'body')
+      .map(([name, row]) => ({ name, in: row.in, required: !('default' in row), schema: schemaOf(row) })),
+    ...(route.method === 'POST' && {
+      requestBody: {
+        required: required.length > 0,
+        content: Object.fromEntries(content.map(([type, schema]) => [type, { schema: placed(schema) }])),
+      },
+    }),
+    responses: {
+      200: {
+        description: 'The call has succeeded.',
+        content: {
+          [JSON_TYPE]: { schema: route.result },
+          ...(route.canStream && { [STREAM_TYPE]: { schema: STREAM } }),
+        },
+      },
+      default: { $ref: '#/components/responses/Error' },
+    },
+  };
+}
+
+function schemaOf({ kind, doc = kind.doc, default: value }: Parameter): JsonSchema {
+  return { ...kind.schema, description: doc, default: value };
+}
+
+function errorSchemaOf(declared: readonly string[]): JsonSchema {
+  const lines = [
+    ...declared.map((code) => `- ${code} (${DECLARED_STATUS}): An error of the service.`),
+    ...Object.entries(STATUSES).map(([code, status]) => `- ${code} (${status}): ${CALL_ERRORS[code as CallErrorCode]}`),
+  ];
+  const properties = {
+    code: { type: 'string', description: lines.join('\n') },
+    outcome: { enum: ['not-applied', 'unknown'], description: 'After unknown, repeat only with an idempotency key.' },
+    message: { type: 'string' },
+  };
+  return objectOf({ ...properties, data: {} }, Object.keys(properties));
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a row of the table of routes says. The router, the checks and the OpenAPI document all read these rows. */
+import { parseDurationMs } from '@aeron/base/internal';
+import {
+  COUNT,
+  type Field,
+  type Fields,
+  field,
+  fieldProblemOf,
+  type JsonSchema,
+  NAME,
+  parseCheckpoint,
+  type Start,
+  type TopicLink,
+  type ValueOf,
+} from '@aeron/services/internal';
+import { refusal } from '../access/refusal.ts';
+import type { Client } from './clients.ts';
+import type { Exchange } from './exchange.ts';
+import { parseTime } from './json.ts';
+
+const MAX_WAIT_MS = 50_000;
+
+export interface Parameter<Kind extends Field = Field> {
+  /** `body` is a field of a JSON object. */
+  readonly in: 'path' | 'query' | 'header' | 'body';
+  readonly kind: Kind;
+  readonly doc?: string;
+  /** A parameter without this property is required. */
+  readonly default?: unknown;
+}
+
+export type RouteParameters = Readonly<Record<string, Parameter>>;
+
+export type RouteInput<Named extends RouteParameters> = {
+  readonly [Name in keyof Named]:
+    | ValueOf<Named[Name]['kind']>
+    | (Named[Name] extends { default: infer Value } ? Value : never);
+};
+
+export interface RouteCall extends Client {
+  readonly exchange: Exchange;
+  readonly signal: AbortSignal;
+  readonly body: Buffer;
+  readonly mediaType: string;
+}
+
+export interface Route<Named extends RouteParameters = RouteParameters> {
+  readonly id: string;
+  readonly method: 'GET' | 'POST';
+  /** As in OpenAPI: `/topics/{topic}`. */
+  readonly path: string;
+  readonly doc: string;
+  /** Whether it can change nothing. */
+  readonly isQuery: boolean;
+  readonly parameters: Named;
+  /** For a route that reads its body itself: the schema for each media type. */
+  readonly content?: Readonly<Record<string, JsonSchema>>;
+  readonly result: JsonSchema;
+  readonly canStream?: true;
+  /** @returns what `JSON.stringify` takes. */
+  run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
+}
+
+/** Infers the type of the input from the parameters. */
+export function route<const Named extends RouteParameters>(row: Route<Named>): Route {
+  return row as unknown as Route;
+}
+
+export function optional<Kind extends Field>(place: Parameter['in'], kind: Kind, doc: string) {
+  return { in: place, kind, doc, default: undefined };
+}
+
+export function idempotencyKey(doc: string) {
+  return { 'idempotency-key': optional('header', NAME, doc) };
+}
+
+export const objectOf = (properties: Record<string, JsonSchema>, required = Object.keys(properties)): JsonSchema => ({
+  type: 'object',
+  properties,
+  required,
+});
+
+export const msOf = (given: number | string): number =>
+  typeof given === 'string' ? (parseDurationMs(given) ?? Number.NaN) : given;
+
+export function duration(minMs: number, maxMs: number): Field<number | string> {
+  const fits = (ms: unknown): boolean => COUNT.accepts(ms) && ms >= minMs && ms <= maxMs;
+  return field(
+    `from ${minMs} to ${maxMs} ms, as a number or as a text such as "30s"`,
+    (value) => fits(typeof value === 'string' && /\D$/.test(value) ? msOf(value) : value),
+    {
+      anyOf: [
+        { type: 'integer', minimum: minMs, maximum: maxMs },
+        { type: 'string', pattern: '^[0-9]+(ms|s|m|h|d)$' },
+      ],
+    },
+  );
+}
+
+/** Proxies end a request after a minute. */
+export const WAIT = duration(0, MAX_WAIT_MS);
+
+export const PLACE = field<string>(
+  '"start", "now", a checkpoint, "offset:12", or a time such as 2030-01-31T14:05:00Z',
+  (value) => typeof value === 'string' && parsePlace(value) !== undefined,
+  {
+    type: 'string',
+    anyOf: [{ pattern: '^(start|now|offset:[0-9]{1,15}|[0-9]{1,15}-[0-9a-f]{1,8})$' }, { format: 'date-time' }],
+  },
+);
+
+export function parsePlace(text: string): Start | undefined {
+  const offset = /^offset:(\d{1,15})$/.exec(text)?.[1];
+  const timeMs = parseTime(text)?.getTime();
+  if (text === 'start' || text === 'now') {
+    return text;
+  }
+  return offset !== undefined ? { offset: Number(offset) } : COUNT.accepts(timeMs) ? { timeMs } : parseCheckpoint(text);
+}
+
+/** Checks what has come in one place of a request, and adds the defaults. @throws CallError INVALID_INPUT. */
+export function valuesOf(parameters: RouteParameters, place: Parameter['in'], given: unknown): object {
+  const rows = Object.entries(parameters).filter(([, row]) => row.in === place);
+  const checked = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(given), name));
+  const fields: Fields = Object.fromEntries(checked.map(([name, { kind }]) => [name, kind]));
+  const problem = fieldProblemOf(fields, given);
+  if (problem !== undefined) {
+    const known = rows.map(([name]) => name).join(', ') || 'no fields';
+    throw refusal('INVALID_INPUT', `${problem}. The ${place} has ${known}`);
+  }
+  return { ...Object.fromEntries(rows.map(([name, row]) => [name, row.default])), ...Object(given) };
+}
+
+export interface Waiting {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+  readonly waitsForNews: true;
+}
+
+/** Runs the queries of a reader that waits on the leader. @returns undefined when the time is over. */
+export async function longPoll<Result>(
+  { link, signal }: { readonly link: TopicLink; readonly signal: AbortSignal },
+  waitMs: number,
+  poll: (reader: number, waiting: Waiting) => Promise<Result>,
+): Promise<Result | undefined> {
+  signal.throwIfAborted();
+  const reader = link.nextReader();
+  const ending = new AbortController();
+  const end = (): void => ending.abort();
+  const timer = setTimeout(end, waitMs);
+  signal.addEventListener('abort', end);
+  try {
+    return await poll(reader, { signal: ending.signal, timeoutMs: Number.POSITIVE_INFINITY, waitsForNews: true });
+  } catch (error) {
+    if (!ending.signal.aborted) {
+      throw error;
+    }
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', end);
+    link.stop(reader);
+  }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Publishing and reading over HTTP. */
+import { fail } from '@aeron/base/internal';
+import {
+  between,
+  type CallInput,
+  COUNT,
+  DEFAULT_TIMEOUT_MS,
+  FLAG,
+  field,
+  hasCode,
+  MAX_DURATION_MS,
+  NAME,
+  type OpenedTopic,
+  PLAIN_NAME,
+  type Place,
+  type ReadResult,
+  recordOf,
+  requireOwner,
+  type Schema,
+  TOPIC_NAME,
+  type TopicLink,
+  textUpTo,
+} from '@aeron/services/internal';
+import { refusal } from '../access/refusal.ts';
+import { RequestError } from './errors.ts';
+import { JSON_TYPE, STREAM_TYPE } from './exchange.ts';
+import { parseJson, parseTime } from './json.ts';
+import { messagesSchemaOf, pageOf, text } from './messages.ts';
+import {
+  duration,
+  idempotencyKey,
+  longPoll,
+  msOf,
+  objectOf,
+  optional,
+  PLACE,
+  parsePlace,
+  type RouteCall,
+  route,
+  WAIT,
+} from './route.ts';
+
+const MAX_PAGE_COUNT = 1000;
+/** Short messages take many times their length as JSON, and a stream writes all that one read brings. */
+const STREAM_READ_LENGTH = 32 * 1024;
+const RECONNECT_MS = 1000;
+const REOPEN_MS = 1000;
+/** The readers of a topic check their own schemas, and the leader checks that of a query. */
+export const ANY_VALUE: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
+const LONG_TEXT = textUpTo(8192);
+const TIME = field<string>(
+  'a time such as 2030-01-31T14:05:00Z',
+  (value) => typeof value === 'string' && !!parseTime(value),
+  {
+    type: 'string',
+    format: 'date-time',
+  },
+);
+
+export const OF_TOPIC = {
+  topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
+} as const;
+
+/** The last topic of each client, so that a row of publishes needs one call each. */
+const lastOpened = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
+
+const publish = route({
+  id: 'publish',
+  method: 'POST',
+  path: '/topics/{topic}/messages',
+  doc: 'Publishes the body, and creates the topic if it is new. JSON becomes a value, unless the topic takes only bytes.',
+  isQuery: false,
+  parameters: {
+    ...OF_TOPIC,
+    ...idempotencyKey('The id of the message. The topic drops a later one with the same id.'),
+    key: optional('query', NAME, 'Workers get the messages of one key in their order.'),
+    headers: optional('query', LONG_TEXT, 'The headers of the message, as a JSON object of texts.'),
+    delay: optional('query', duration(0, MAX_DURATION_MS), 'Workers get the message this much later.'),
+    at: optional('query', TIME, 'Workers get the message at this time.'),
+    owner: optional('query', NAME, 'The caller that must own the topic, which is then not created.'),
+  },
+  content: {
+    [JSON_TYPE]: {},
+    'text/plain': { type: 'string' },
+    'application/octet-stream': { type: 'string', format: 'binary' },
+  },
+  result: objectOf({ offset: COUNT.schema, isDuplicate: FLAG.schema }),
+  async run(call, { topic, 'idempotency-key': id, key, headers, delay, at, owner }) {
+    const { link, signal, body, mediaType } = call;
+    const isJson = mediaType === JSON_TYPE;
+    const options = {
+      id,
+      key,
+      delay: delay === undefined ? delay : msOf(delay),
+      at: at === undefined ? at : parseTime(at),
+      headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
+    };
+    // A request that is invalid must not create the topic.
+    const record = isJson ? recordOf(ANY_VALUE, parseJson(body), options) : recordOf(undefined, body, options);
+    const send = async (opened: OpenedTopic) => {
+      const { encoding } = opened.info;
+      requireOwner(opened, { owner, create: owner === undefined });
+      if (encoding === 'values' && !isJson) {
+        throw new RequestError(
+          415,
+          `the topic takes values: topic=${topic} content-type=${mediaType}. Send ${JSON_TYPE}`,
+        );
+      }
+      const records = encoding === 'bytes' && isJson ? recordOf(undefined, body, options) : record;
+      const { offset, duplicates } = await link.command('aeron.publish', { topic, records }, { signal });
+      return { offset: duplicates[0]?.offset ?? offset, isDuplicate: duplicates.length > 0 };
+    };
+    const openAndSend = async () => send(await open(call, topic, owner === undefined));
+    const last = lastOpened.get(link);
+    if (last?.opened.info.name !== topic || link.nowMs() > last.untilMs) {
+      return openAndSend();
+    }
+    return send(last.opened).catch((error) => {
+      const mayHaveChanged = hasCode(error, 'UNKNOWN_TOPIC') || hasCode(error, 'INVALID_INPUT');
+      return mayHaveChanged && error.outcome === 'not-applied' ? openAndSend() : Promise.reject(error);
+    });
+  },
+});
+
+async function open({ link, signal }: RouteCall, topic: string, mayCreate: boolean): Promise<OpenedTopic> {
+  const opened = await link
+    .query('aeron.topic', { topic }, { signal })
+    .catch((error) =>
+      mayCreate && PLAIN_NAME.accepts(topic) && hasCode(error, 'UNKNOWN_TOPIC')
+        ? link.command('aeron.create', { topic, settings: {} }, { signal })
+        : Promise.reject(error),
+    );
+  lastOpened.set(link, { opened, untilMs: link.nowMs() + REOPEN_MS });
+  return opened;
+}
+
+type Read = CallInput<'aeron.read'>;
+
+const read = route({
+  id: 'read',
+  method: 'GET',
+  path: '/topics/{topic}/messages',
+  doc: `Reads a page of messages. With "accept: ${STREAM_TYPE}", it follows the topic as server-sent events.`,
+  isQuery: true,
+  canStream: true,
+  parameters: {
+    ...OF_TOPIC,
+    from: { in: 'query', kind: PLACE, default: 'start', doc: `Where to begin: ${PLACE.doc}.` },
+    'last-event-id': optional('header', PLACE, 'Replaces from. An EventSource sends it when it connects again.'),
+    limit: optional('query', between(1, MAX_PAGE_COUNT), `The most messages of a page; default ${MAX_PAGE_COUNT}.`),
+    wait: optional('query', WAIT, 'How long a page waits at the end of the topic; default 0.'),
+    only: optional('query', LONG_TEXT, 'For $events: their names, with commas between them.'),
+  },
+  result: objectOf({
+    messages: messagesSchemaOf({ checkpoint: text('The place behind this message.') }),
+    next: text('The parameter from for the next page. Only a page without messages is the last one.'),
+  }),
+  async run(call, { topic, from: given, 'last-event-id': place = given, limit, wait, only }) {
+    const { link, exchange } = call;
+    const isStream = exchange.request.headers.accept?.includes(STREAM_TYPE);
+    if (isStream && (limit ?? wait) !== undefined) {
+      throw refusal('INVALID_INPUT', `an event stream has no end: limit=${limit} wait=${wait}`);
+    }
+    const from = parsePlace(place) ?? fail('a place was not checked');
+    const input = { topic, from, maxLength: 0, only: only?.split(',') ?? null, reader: null, consumer: null, epoch: 0 };
+    link.loopCount++;
+    try {
+      return isStream
+        ? await follow(call, input)
+        : pageOf(topic, await readPage(call, input, msOf(wait ?? 0)), limit ?? MAX_PAGE_COUNT);
+    } finally {
+      link.loopCount--;
+    }
+  },
+});
+
+async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
+  const { link, signal } = call;
+  const readAt = (from: Read['from']): Read => ({ ...input, from, maxLength: link.readLength });
+  let result = await link.query('aeron.read', readAt(input.from), { signal });
+  // One read passes over only so many events that the caller does not want, or may not see.
+  if (result.runs.length === 0 && result.next.offset > result.start.offset) {
+    const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
+    while (result.runs.length === 0 && result.next.offset < end.offset) {
+      result = await link.query('aeron.read', readAt(result.next), { signal });
+    }
+  }
+  if (result.runs.length === 0 && waitMs > 0) {
+    await longPoll(call, waitMs, async (reader, waiting) => {
+      while (result.runs.length === 0) {
+        result = await link.query('aeron.read', { ...readAt(result.next), reader }, waiting);
+      }
+    });
+  }
+  return result;
+}
+
+/** Unlike the loop of a client, it does not read ahead. So a slow reader holds only what is being written to it. */
+async function follow({ link, exchange, signal }: RouteCall, input: Read): Promise<never> {
+  const step = async (from: Read['from'], reader: number | null): Promise<Place> => {
+    const maxLength = Math.min(link.readLength, STREAM_READ_LENGTH);
+    const timeoutMs = reader === null ? DEFAULT_TIMEOUT_MS : Number.POSITIVE_INFINITY;
+    const waiting = { signal, timeoutMs, waitsForNews: true };
+    const result = await link.query('aeron.read', { ...input, from, maxLength, reader }, waiting);
+    const { next } = result;
+    const head = reader === null ? `retry: ${RECONNECT_MS}\n` : '';
+    return exchange.stream(head + eventsOf(input.topic, result)).then(() => next);
+  };
+  // The first read never waits, so a refusal still gets its status.
+  let place = await step(input.from, null);
+  const reader = link.nextReader();
+  try {
+    for (;;) {
+      place = await step(place, reader);
+    }
+  } finally {
+    link.stop(reader);
+  }
+}
+
+function eventsOf(topic: string, result: ReadResult): string {
+  const { messages, next } = pageOf(topic, result, Number.POSITIVE_INFINITY);
+  const events = messages.map((message) => `id: ${message.checkpoint}\ndata: ${JSON.stringify(message)}\n\n`);
+  // Without an id, a stream from "now" that breaks before its first message would begin again at a later place.
+  return events.join('') || `id: ${next}\n\n`;
+}
+
+export const TOPIC_ROUTES = [
+  publish,
+  read,
+  route({
+    id: 'listTopics',
+    method: 'GET',
+    path: '/topics',
+    doc: 'Lists the topics that the caller may see, in the order of their names. The last page is empty.',
+    isQuery: true,
+    parameters: { after: optional('query', TOPIC_NAME, 'The last name of the page before.') },
+    result: { type: 'array', items: { type: 'object' } },
+    run: ({ link, signal }, { after = '' }) =>
+      link.query('aeron.topics', { after, maxLength: link.batchLength }, { signal }),
+  }),
+  route({
+    id: 'describeTopic',
+    method: 'GET',
+    path: '/topics/{topic}',
+    doc: 'Tells the settings and the offsets of a topic.',
+    isQuery: true,
+    parameters: OF_TOPIC,
+    result: { type: 'object' },
+    run: async ({ link, signal }, input) => (await link.query('aeron.topic', input, { signal })).info,
+  }),
+];

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Shared work over HTTP. Each take is a worker of its own, which gets one lease and stops. The cluster keeps the lease,
+ * and a receipt names it. So any gateway can report on a message. See ADR 285.
+ */
+import { randomInt } from 'node:crypto';
+import { fail, mixText } from '@aeron/base/internal';
+import {
+  between,
+  bufferOf,
+  CallError,
+  type CallInput,
+  COUNT,
+  decodeRecord,
+  either,
+  FLAG,
+  type Leased,
+  listOf,
+  MAX_DURATION_MS,
+  MAX_ERROR_LENGTH,
+  matching,
+  oneOf,
+  PLAIN_NAME,
+  REPEAT_REASONS,
+  recordEndOf,
+  textUpTo,
+  type WorkReport,
+} from '@aeron/services/internal';
+import { refusal, textOf } from '../access/refusal.ts';
+import { jsonMessageOf, messagesSchemaOf, text } from './messages.ts';
+import {
+  duration,
+  longPoll,
+  msOf,
+  objectOf,
+  optional,
+  PLACE,
+  parsePlace,
+  type RouteCall,
+  route,
+  WAIT,
+} from './route.ts';
+import { OF_TOPIC } from './topic-routes.ts';
+
+const MAX_COUNT = 1000;
+/** The receipts of each take need a command of their own. */
+const MAX_REPORTED_TAKES = 100;
+/** The leader may first have to tell the members about the next messages. */
+const MIN_WAIT_MS = 250;
+const PATH = '/topics/{topic}/consumers/{consumer}';
+const ANY_DURATION = duration(0, MAX_DURATION_MS);
+const RECEIPT = matching('the receipt of a message', /^([0-9]{1,16}-){3}[0-9]{1,10}$/);
+const OF_CONSUMER = { ...OF_TOPIC, consumer: { in: 'path', kind: PLAIN_NAME } } as const;
+const OF_RECEIPTS = { ...OF_CONSUMER, receipts: { in: 'body', kind: listOf(MAX_COUNT, RECEIPT) } } as const;
+const DEADLINE = {
+  in: 'body',
+  kind: duration(100, MAX_DURATION_MS),
+  default: '30s',
+  doc: 'A message comes again if nobody has reported on it within this time.',
+} as const;
+
+/** A take that asks for nothing, and renews nothing. */
+const LAST_TAKE = {
+  received: 0,
+  isStopping: true,
+  concurrency: MAX_COUNT,
+  aheadCount: 0,
+  runLength: 1,
+  maxLength: 0,
+  leaseMs: 1,
+  clockMs: 0,
+  done: [],
+  failed: [],
+  returned: [],
+  extended: [],
+};
+
+type Named = Pick<CallInput<'aeron.take'>, 'topic' | 'consumer'>;
+type Worker = Named & { readonly instance: number };
+type Held = { readonly lease: number; readonly id: number };
+
+/** Each consumer and each history counts its ids anew, so a receipt in the wrong place would end another message. */
+function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
+  return mixText(0, `${transport.historyId()} ${topic} ${consumer}`) >>> 0;
+}
+
+const take = route({
+  id: 'take',
+  method: 'POST',
+  path: `${PATH}/take`,
+  doc: 'Takes messages of a shared consumer, at most one of each key, and creates the consumer if it is new.',
+  isQuery: false,
+  parameters: {
+    ...OF_CONSUMER,
+    limit: { in: 'body', kind: between(1, MAX_COUNT), default: 1, doc: 'The most messages.' },
+    wait: { in: 'body', kind: WAIT, default: '10s', doc: 'How long to wait for the first one.' },
+    deadline: DEADLINE,
+    from: { in: 'body', kind: PLACE, default: 'start', doc: 'Where a new consumer begins.' },
+    maxDeliveries: optional('body', between(1), 'So many failures make a dead letter. Give it with each take.'),
+    backoff: optional('body', ANY_DURATION, 'The wait after the first failure. Give it with each take.'),
+    maxBackoff: optional('body', ANY_DURATION, 'The longest wait after a failure. Give it with each take.'),
+  },
+  result: objectOf({
+    messages: messagesSchemaOf({
+      receipt: text('Names this delivery for ack, fail and extend.'),
+      deliveryCount: COUNT.schema,
+      isLastDelivery: FLAG.schema,
+      repeatReason: { enum: [...REPEAT_REASONS, null] },
+    }),
+  }),
+  async run(call, { topic, consumer, limit, wait, deadline, from, maxDeliveries = null, backoff, maxBackoff }) {
+    const { link, signal, exchange } = call;
+    const worker = { topic, consumer, instance: randomInt(2 ** 48 - 1) };
+    const leaseMs = msOf(deadline);
+    const joining = {
+      ...worker,
+      host: `http ${exchange.address}`,
+      pid: 0,
+      maxDeliveries,
+      backoffMs: backoff === undefined ? null : msOf(backoff),
+      maxBackoffMs: maxBackoff === undefined ? null : msOf(maxBackoff),
+    };
+    // The commands go on after the client has gone, because what they get must be given back.
+    await link.withStart(topic, parsePlace(from) ?? fail('a place was not checked'), signal, (start) =>
+      link.command('aeron.join', { ...joining, from: start }),
+    );
+    const scope = scopeOf(call, worker);
+    const credit = { ...LAST_TAKE, isStopping: false, concurrency: limit, maxLength: link.batchLength, leaseMs };
+    let leased: Leased | undefined;
+    try {
+      await link.command('aeron.take', { ...worker, ...credit });
+      leased = await longPoll(call, Math.max(MIN_WAIT_MS, msOf(wait)), async (reader, waiting) => {
+        for (;;) {
+          const news = await link.query('aeron.receive', { ...worker, received: 0, knowsLimit: true, reader }, waiting);
+          if (news.leased !== null || news.isUnknown) {
+            return news.leased ?? undefined;
+          }
+          await link.command('aeron.take', { ...worker, ...credit });
+        }
+      });
+    } finally {
+      if (leased === undefined) {
+        await link.command('aeron.take', { ...worker, ...LAST_TAKE });
+      }
+    }
+    return { messages: leased === undefined ? [] : await confirm(call, worker, leased, leaseMs, scope) };
+  },
+});
+
+/** Keeps the lease, and stops its worker. @returns the messages. */
+async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
+  const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
+  const repeats = new Map(leased.repeats.map((repeat) => [repeat.index, repeat]));
+  const shown = [...ids.entries()].filter(([index]) => !hidden.includes(index));
+  const { lost } = await link.command('aeron.take', {
+    ...worker,
+    ...LAST_TAKE,
+    received: lease,
+    done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
+    returned: [{ lease, ids: unread }],
+    // The answer names those that have gone to others meanwhile. Only a suspect on trial can become a dead letter.
+    extended: shown.map(([index, id]) => ({
+      lease,
+      id,
+      durationMs: leaseMs,
+      isTrial: !!repeats.get(index)?.isSuspect,
+    })),
+  });
+  const records = bufferOf(leased.records);
+  let start = 0;
+  return shown.flatMap(([index, id]) => {
+    const record = decodeRecord(records, start);
+    const { deliveryCount = 1, isLast = maxDeliveries === 1, reason = null } = repeats.get(index) ?? {};
+    start = recordEndOf(records, start);
+    const message = {
+      ...jsonMessageOf(worker.topic, record, offsets[index] as number, timesMs[index] as number),
+      receipt: [worker.instance, lease, id, scope].join('-'),
+      deliveryCount,
+      isLastDelivery: isLast,
+      repeatReason: reason,
+    };
+    return lost.includes(id) ? [] : [message];
+  });
+}
+
+/** Reports in the name of each worker, so that the cluster forgets those that are done. @returns the lost receipts. */
+async function report(
+  call: RouteCall,
+  { topic, consumer, receipts }: Named & { readonly receipts: readonly string[] },
+  reportOf: (held: Held[]) => Partial<WorkReport>,
+): Promise<string[]> {
+  const byWorker = new Map<number, Map<string, Held>>();
+  const ownScope = scopeOf(call, { topic, consumer });
+  for (const receipt of receipts) {
+    const [instance = 0, lease = 0, id = 0, scope] = receipt.split('-').map(Number);
+    if (scope !== ownScope) {
+      throw refusal('FENCED', `the receipt is from another consumer, or from before a restore: receipt=${receipt}`);
+    }
+    byWorker.set(instance, (byWorker.get(instance) ?? new Map()).set(receipt, { lease, id }));
+  }
+  if (byWorker.size > MAX_REPORTED_TAKES) {
+    const facts = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
+    throw refusal('INVALID_INPUT', `the receipts are from too many takes: ${facts}`);
+  }
+  const reports = Array.from(byWorker, async ([instance, held]) => {
+    const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...held.values()]) };
+    const { lost } = await call.link.command('aeron.take', input);
+    return [...held].filter(([, { id }]) => lost.includes(id)).map(([receipt]) => receipt);
+  });
+  const settled = await Promise.allSettled(reports);
+  const mayHaveApplied = settled.some((each) => each.status === 'fulfilled' || each.reason.outcome === 'unknown');
+  return Promise.all(reports).then(
+    (lists) => lists.flat(),
+    (error) =>
+      Promise.reject(mayHaveApplied ? new CallError(error.code, textOf(error), { outcome: 'unknown' }) : error),
+  );
+}
+
+export const WORK_ROUTES = [
+  take,
+  route({
+    id: 'ack',
+    method: 'POST',
+    path: `${PATH}/ack`,
+    doc: 'Says that messages are done. It counts also after their deadline, and can be repeated.',
+    isQuery: false,
+    parameters: OF_RECEIPTS,
+    result: objectOf({}),
+    async run(call, input) {
+      await report(call, input, (held) => ({ done: held.map(({ lease, id }) => ({ lease, ids: [id] })) }));
+      return {};
+    },
+  }),
+  route({
+    id: 'fail',
+    method: 'POST',
+    path: `${PATH}/fail`,
+    doc: 'Says that messages have failed. They come again, or become dead letters. It can be repeated.',
+    isQuery: false,
+    parameters: {
+      ...OF_RECEIPTS,
+      error: { in: 'body', kind: textUpTo(MAX_ERROR_LENGTH), default: 'the worker has given no reason' },
+      retry: optional(
+        'body',
+        either(oneOf('never'), ANY_DURATION),
+        'When they come again. Default: after the backoff.',
+      ),
+    },
+    result: objectOf({}),
+    async run(call, { error, retry = null, ...input }) {
+      const next = retry === null || retry === 'never' ? retry : msOf(retry);
+      await report(call, input, (held) => ({
+        failed: held.map((each) => ({ ...each, reason: 'failed', error, next })),
+      }));
+      return {};
+    },
+  }),
+  route({
+    id: 'extend',
+    method: 'POST',
+    path: `${PATH}/extend`,
+    doc: 'Gives messages a later deadline, which counts from now. Stop working on those that are lost.',
+    isQuery: false,
+    parameters: { ...OF_RECEIPTS, deadline: DEADLINE },
+    result: objectOf({ lost: { type: 'array', items: RECEIPT.schema } }),
+    async run(call, { deadline, ...input }) {
+      const extension = { durationMs: msOf(deadline), isTrial: false };
+      return {
+        lost: await report(call, input, (held) => ({ extended: held.map((each) => ({ ...each, ...extension })) })),
+      };
+    },
+  }),
+];

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A client of ours runs the schema of a command before it sends the input (ADR 272). For a command over HTTP, the
+ * thread that has the schemas does that. Otherwise the log would get the fields that the schema strips, and each member
+ * would make its own random default. See ADR 285.
+ */
+import { BroadcastChannel } from 'node:worker_threads';
+import { messageOf, type Rules, storedInputOf, versionsOf } from '@aeron/services/internal';
+
+export interface InputQuestion {
+  readonly version: number;
+  readonly name: string;
+  readonly input: unknown;
+  readonly hasKey: boolean;
+}
+
+export interface InputAnswer {
+  readonly stored?: unknown;
+  readonly failure?: { readonly code: 'INVALID_INPUT' | 'UNKNOWN_CALL'; readonly text: string };
+  readonly durationMs: number;
+}
+
+/** Answers the gateway of the plan, also after its thread has started again. @returns a function that ends that. */
+export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
+  const channel = new BroadcastChannel(checkChannel);
+  channel.onmessage = (event) => {
+    const [id, question] = (event as { data: [string, InputQuestion] }).data;
+    const startMs = performance.now();
+    channel.postMessage([id, { ...answerOf(rules, question), durationMs: performance.now() - startMs }]);
+  };
+  channel.unref();
+  return () => channel.close();
+}
+
+function answerOf(rules: Rules, { version, name, input, hasKey }: InputQuestion): Omit<InputAnswer, 'durationMs'> {
+  const running = versionsOf(rules).find((each) => each.version === version) ?? rules;
+  const schema = running.commands.get(name)?.schema;
+  if (schema === undefined) {
+    return { failure: { code: 'UNKNOWN_CALL', text: `the running version has no such command: version=${version}` } };
+  }
+  try {
+    return { stored: storedInputOf(schema, input, 'input', hasKey) };
+  } catch (error) {
+    return { failure: { code: 'INVALID_INPUT', text: messageOf(error) } };
+  }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of `aeron-topics serve` for its gateway. Each also has a variable, for containers. */
+import type { ServeOptions } from '@aeron/cluster/typed';
+import { ConfigurationError, integer, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+
+const named = (suffix: string, doc: string) => ({ property: `aeron.topics.gateway${suffix}`, doc });
+
+export const gatewaySettings = settingsTable({
+  gateway: text(
+    named('', 'The host:port for HTTP and WebSocket, or "off". Default: localhost, at the port of --self plus 80.'),
+  ),
+  gatewayCert: text(named('.cert', 'The certificate chain for TLS, as a PEM file.')),
+  gatewayKey: text(named('.key', 'The private key of that certificate.')),
+  gatewayProxies: list(named('.proxies', 'The addresses or networks of the proxies that end TLS.')),
+  gatewayOrigins: list(named('.origins', 'The web pages that may use the gateway, such as https://app.example.com.')),
+  gatewayPeersFile: text(named('.peers.file', 'The keys whose tokens count. Default: --security-peers-file.')),
+  gatewayJwks: text(named('.jwks', 'The keys of an identity provider whose tokens count: a URL or a file.')),
+  gatewayIssuer: text(named('.issuer', 'The iss that its tokens must have.')),
+  gatewayAudience: text(named('.audience', 'The aud that its tokens must have.')),
+  gatewayClaim: text(named('.claim', 'The claim that names the user. Default: sub.')),
+  gatewayRevokedFile: text(named('.revoked.file', 'Each line is a caller, or the id of a token, that is refused.')),
+  gatewayMaxConnections: integer(named('.max.connections', 'The most connections of the gateway. Default: 10000.')),
+});
+
+type GatewaySettings = SettingsConfig<typeof gatewaySettings>;
+type Name = keyof typeof gatewaySettings.rows;
+
+export const GATEWAY_OPTIONS: Readonly<Record<Name, string>> = {
+  gateway: '--gateway <host:port|off>',
+  gatewayCert: '--gateway-cert <path>',
+  gatewayKey: '--gateway-key <path>',
+  gatewayProxies: '--gateway-proxies <networks>',
+  gatewayOrigins: '--gateway-origins <origins>',
+  gatewayPeersFile: '--gateway-peers-file <path>',
+  gatewayJwks: '--gateway-jwks <url|path>',
+  gatewayIssuer: '--gateway-issuer <iss>',
+  gatewayAudience: '--gateway-audience <aud>',
+  gatewayClaim: '--gateway-claim <name>',
+  gatewayRevokedFile: '--gateway-revoked-file <path>',
+  gatewayMaxConnections: '--gateway-max-connections <n>',
+};
+
+export const GATEWAY_OPTION_NAMES = Object.keys(GATEWAY_OPTIONS) as readonly Name[];
+
+/** @throws ConfigurationError if an option lacks another that belongs to it. */
+export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
+  const { gateway, gatewayCert, gatewayKey, gatewayJwks, gatewayIssuer, gatewayAudience, gatewayClaim } = settings;
+  if (gateway === 'off') {
+    return undefined;
+  }
+  const missing = (name: Name): never => {
+    throw new ConfigurationError(`the other options of the gateway also need ${GATEWAY_OPTIONS[name]}`);
+  };
+  return {
+    address: gateway,
+    proxies: settings.gatewayProxies,
+    origins: settings.gatewayOrigins,
+    peersFile: settings.gatewayPeersFile,
+    revokedFile: settings.gatewayRevokedFile,
+    maxConnections: settings.gatewayMaxConnections,
+    ...((gatewayCert ?? gatewayKey) !== undefined && {
+      tls: { certFile: gatewayCert ?? missing('gatewayCert'), keyFile: gatewayKey ?? missing('gatewayKey') },
+    }),
+    ...((gatewayJwks ?? gatewayIssuer ?? gatewayAudience ?? gatewayClaim) !== undefined && {
+      provider: {
+        jwks: gatewayJwks ?? missing('gatewayJwks'),
+        issuer: gatewayIssuer ?? missing('gatewayIssuer'),
+        audience: gatewayAudience ?? missing('gatewayAudience'),
+        claim: gatewayClaim,
+      },
+    }),
+  };
+}

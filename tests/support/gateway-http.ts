@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Keys with their tokens, and HTTP requests that may have any header. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { type IncomingMessage, type RequestOptions, request } from 'node:http';
+import { encodeKey } from '@aeron/codecs/internal';
+import { nodePlatform } from '@aeron/core/internal';
+import { issueToken } from '../../packages/driver/src/tools/issue-token.ts';
+
+export const HOUR_MS = 3_600_000;
+
+export function newKey(name: string, role = 'client') {
+  const secret = randomBytes(32);
+  const line = `${role} ${encodeKey(nodePlatform().cryptography.keyPair(secret).publicKey)} ${name}\n`;
+  const issue = (lifetimeMs = HOUR_MS, id?: string) => issueToken(secret, Date.now() + lifetimeMs, id);
+  return { secret, line, issue, token: issue() };
+}
+
+export interface HttpOptions extends Omit<RequestOptions, 'headers'> {
+  readonly token?: string | undefined;
+  readonly headers?: Record<string, string>;
+  readonly json?: unknown;
+  readonly body?: string | Buffer;
+}
+
+/** Resolves with the head of the answer. */
+export async function openHttp(url: string, options: HttpOptions = {}): Promise<IncomingMessage> {
+  const { token, json, body = JSON.stringify(json) as string | undefined, ...others } = options;
+  const headers = {
+    ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    ...(body !== undefined && { 'content-type': 'application/json' }),
+    ...options.headers,
+  };
+  const sent = request(url, { method: body === undefined ? 'GET' : 'POST', ...others, headers });
+  sent.on('error', () => undefined); // after the head, reading the answer reports it
+  return (await once(sent.end(body), 'response'))[0];
+}
+
+export async function http(url: string, options?: HttpOptions) {
+  const response = await openHttp(url, options);
+  const body = JSON.parse(Buffer.concat(await response.toArray()).toString());
+  return { status: response.statusCode, headers: response.headers, body };
+}

@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tokens and hostile peers, at a listener whose relay only sends each frame back. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect as connectSecurely } from 'node:tls';
+import { type Entrance, type GatewayOptions, planGateway } from '@aeron/gateway/internal';
+import { listen } from '@aeron/gateway/server';
+import {
+  decodeControlFrame,
+  encodeControlFrame,
+  GATEWAY_PROTOCOL,
+  MAX_FRAME_LENGTH,
+  NO_RULES,
+} from '@aeron/services/internal';
+import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
+import { type ClientOptions, WebSocket } from 'ws';
+import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
+import { until } from '../support/until.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'aeron-listener-'));
+const closers: (() => unknown)[] = [];
+const [shop, eve] = [newKey('shop'), newKey('eve')];
+const peersFile = write('peers', shop.line + eve.line);
+const refused = (code: string, words = '') => ({ type: 'refused', code, message: expect.stringContaining(words) });
+const onLinux = process.platform === 'linux' ? it : it.skip;
+
+function write(name: string, text: string): string {
+  writeFileSync(join(root, 'new'), text, { mode: 0o600 });
+  renameSync(join(root, 'new'), join(root, name));
+  return join(root, name);
+}
+
+async function start(options: GatewayOptions = {}, { defaultPort = 0, hasAuthenticator = false } = {}) {
+  const sessions = new Set<object>();
+  const errors: string[] = [];
+  const entrance: Entrance & { obstacle: string | undefined } = {
+    obstacle: undefined,
+    accept(_, peer) {
+      sessions.add(peer);
+      return { onFrame: (frame) => peer.send(frame), close: () => sessions.delete(peer) };
+    },
+  };
+  const plan = planGateway(options, { defaultPort, hasAuthenticator, rules: NO_RULES });
+  const { url, close } = await listen(plan, entrance, ({ message }) => errors.push(message));
+  const port = Number(new URL(url).port);
+  closers.push(close);
+  const dial = async (more?: ClientOptions) => {
+    const socket = new WebSocket(url, GATEWAY_PROTOCOL, more);
+    const frames: Buffer[] = [];
+    const closed = new Promise((resolve) => socket.on('close', resolve));
+    socket.on('message', (frame: Buffer) => frames.push(frame));
+    await once(socket, 'open');
+    const next = async () => decodeControlFrame(await until(() => frames.shift(), 'a frame'));
+    const show = (token: string | null) => {
+      socket.send(encodeControlFrame({ type: 'open', token }));
+      return next();
+    };
+    const ping = () => {
+      socket.send(encodeControlFrame({ type: 'ping' }));
+      return next();
+    };
+    return { socket, frames, closed, next, show, ping };
+  };
+  const open = async (token: string | null, more?: ClientOptions) => {
+    const peer = await dial(more);
+    return { ...peer, first: await peer.show(token) };
+  };
+  const raw = async (text: string, localAddress = '127.0.0.1') => {
+    const socket = connect({ host: '127.0.0.1', port, localAddress }).on('error', () => undefined); // it may be reset
+    await once(socket.resume(), 'connect');
+    socket.write(text);
+    return socket;
+  };
+  return { url, port, close, entrance, sessions, errors, dial, open, raw, page: `${url}/openapi.json` };
+}
+
+async function newProvider() {
+  const { privateKey, publicKey } = await generateKeyPair('ES256');
+  const claims = { iss: 'login', aud: 'events', sub: 'shop', exp: Date.now() / 1000 + 3600 };
+  const sign = (more = {}) => new SignJWT({ ...claims, ...more }).setProtectedHeader({ alg: 'ES256' }).sign(privateKey);
+  return { claims, sign, keys: JSON.stringify({ keys: [await exportJWK(publicKey)] }) };
+}
+
+const providerAt = (jwks: string) => ({ jwks, issuer: 'login', audience: 'events' });
+
+/** They wait for their deadline while the other tests run. */
+let slowPeers: Socket[];
+
+beforeAll(async () => {
+  const { raw } = await start({ peersFile });
+  const upgrade = `connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\nsec-websocket-key: ${'A'.repeat(22)}==`;
+  const head = 'GET / HTTP/1.1\r\nhost: localhost\r\n';
+  const texts = ['', head, `${head}${upgrade}\r\nsec-websocket-protocol: ${GATEWAY_PROTOCOL}\r\n\r\n`];
+  slowPeers = await Promise.all(texts.map((text) => raw(text)));
+});
+
+afterAll(async () => {
+  await Promise.all(closers.map((close) => close()));
+  rmSync(root, { recursive: true });
+});
+
+describe('tokens', () => {
+  it('of any key name that key', async () => {
+    const keys = Array.from({ length: 16 }, (_, index) => newKey(`k${index}`));
+    const { open } = await start({ peersFile: write('many', keys.map(({ line }) => line).join('')) });
+    for (const [index, { token }] of keys.entries()) {
+      expect((await open(token)).first).toMatchObject({ type: 'accepted', caller: `k${index}` });
+    }
+  });
+
+  it('that are forged, expired or of the wrong kind open no session', async () => {
+    const [own, foreign] = [await newProvider(), await newProvider()];
+    const unfit = [newKey('node', 'member'), newKey('copy', 'replica'), newKey('member'), newKey('far 10.1.1.1')];
+    const { open, page, sessions, errors } = await start({
+      peersFile: write('unfit', [shop, eve, ...unfit].map(({ line }) => line).join('')),
+      provider: providerAt(write('jwks', own.keys)),
+    });
+    const mixed = (...tokens: string[]) => tokens.map((token, index) => token.split('.')[index]).join('.');
+    const claims = [
+      { exp: undefined },
+      { exp: Date.now() / 1000 - 1 },
+      { exp: 1e300 },
+      { nbf: own.claims.exp },
+      { iss: 'a' },
+      { aud: 'a' },
+    ];
+    const names = ['', 7, 'a\nb', 'a ', 'a'.repeat(255)].map((sub) => ({ sub }));
+    const tokens = await Promise.all([
+      '',
+      'a.b.c',
+      shop.issue(-2000),
+      newKey('shop').token,
+      mixed(shop.token, eve.token, eve.token),
+      mixed(shop.token, shop.issue(9 * HOUR_MS), shop.token),
+      ...unfit.map(({ token }) => token),
+      foreign.sign(),
+      new UnsecuredJWT(own.claims).encode(),
+      new SignJWT(own.claims).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(own.keys)),
+      ...[...claims, ...names].map(own.sign),
+    ]);
+    for (const [index, token] of tokens.entries()) {
+      const found = [index, (await open(token)).first, (await http(page, { token })).status];
+      expect(found).toEqual([index, refused('UNAUTHENTICATED'), 401]);
+    }
+    expect((await http(`${page}?access_token=${shop.token}`)).status).toBe(401);
+    expect([sessions.size, errors]).toEqual([0, []]);
+    expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
+  });
+
+  it('end their connections when they expire, unless the same caller has renewed them', async () => {
+    const { open, sessions } = await start({ peersFile });
+    const [renewed, expiring, changed] = [await open(shop.token), await open(shop.token), await open(shop.token)];
+    expect(await changed.show(eve.token)).toEqual(refused('UNAUTHENTICATED', 'another caller'));
+    expect(await renewed.show(shop.issue(3 * HOUR_MS))).toMatchObject({ type: 'accepted' });
+    const { now } = Date;
+    const clock = jest.spyOn(Date, 'now').mockImplementation(() => now() + 2 * HOUR_MS);
+    await expiring.closed.finally(() => clock.mockRestore());
+    expect(await expiring.next()).toEqual(refused('UNAUTHENTICATED', 'expired'));
+    expect([await renewed.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
+  });
+
+  it('end their connections when they are revoked, in each of the four ways', async () => {
+    const [provider, ann] = [await newProvider(), newKey('ann')];
+    const { open, errors, sessions } = await start({
+      peersFile: write('changing', shop.line + eve.line + ann.line),
+      revokedFile: write('revoked', ''),
+      provider: providerAt(write('rotating', provider.keys)),
+    });
+    const tokens = [eve.token, ann.token, shop.issue(HOUR_MS, 'stolen'), await provider.sign()];
+    const peers = await Promise.all(tokens.map((token) => open(token)));
+    const honest = await open(shop.token);
+    write('changing', shop.line + ann.line);
+    write('revoked', 'ann\r\nstolen\n');
+    write('rotating', (await newProvider()).keys);
+    for (const peer of peers) {
+      expect(await peer.next()).toEqual(refused('UNAUTHENTICATED'));
+    }
+    rmSync(join(root, 'revoked'));
+    await until(() => errors[0]?.includes('goes on with what it has read'), 'a warning');
+    for (const token of tokens) {
+      expect((await open(token)).first).toEqual(refused('UNAUTHENTICATED'));
+    }
+    expect([await honest.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
+  });
+
+  it('are checked with fetched keys, and are not called invalid while there are none', async () => {
+    const { keys, sign } = await newProvider();
+    const server = createServer(({ url }, response) => response.end(url === '/keys' ? keys : ''));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    closers.push(() => server.close().closeAllConnections());
+    const at = (path: string) =>
+      start({ provider: providerAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`) });
+    expect((await (await at('/keys')).open(await sign())).first).toMatchObject({ caller: 'user:shop' });
+    expect((await (await at('/down')).open(await sign())).first).toEqual(refused('UNAVAILABLE'));
+  });
+
+  it('are demanded beside an authenticator', async () => {
+    const { open } = await start({}, { hasAuthenticator: true });
+    expect((await open(null)).first).toEqual(refused('UNAUTHENTICATED', 'nobody can issue'));
+  });
+});
+
+it('a gateway without tokens refuses foreign pages and undeclared proxies', async () => {
+  const origin = 'https://app.example';
+  const { page, open } = await start({ origins: [origin] });
+  for (const headers of [
+    { origin: 'https://app.example.evil' },
+    { origin: 'http://localhost:1' },
+    { origin: 'null' },
+    { host: 'evil.example', origin: 'http://evil.example' },
+    { host: '127.0.0.1.evil.example' },
+    { 'sec-fetch-site': 'cross-site' },
+    { 'x-forwarded-for': '10.0.0.1' },
+  ] as Record<string, string>[]) {
+    const answer = await http(page, { headers });
+    expect([headers, answer.status, answer.headers['access-control-allow-origin']]).toEqual([headers, 403, undefined]);
+    await expect(open(null, { headers })).rejects.toThrow('403');
+  }
+  for (const method of ['OPTIONS', 'GET']) {
+    const allowed = { status: 200, headers: { 'access-control-allow-origin': origin } };
+    expect(await http(page, { method, headers: { origin } })).toMatchObject(allowed);
+  }
+  expect((await open(null, { origin })).first).toMatchObject({ caller: '', expiresInMs: null });
+});
+
+it('without TLS it serves only its proxies, but tells anybody whether it is ready', async () => {
+  const { url, page, entrance } = await start({ peersFile, proxies: ['10.0.0.0/8'] });
+  const options = { token: shop.token, headers: { 'x-forwarded-for': '10.0.0.1' } };
+  expect((await http(page, options)).status).toBe(403);
+  expect((await http((await start({ peersFile, proxies: ['127.0.0.1'] })).page, options)).status).toBe(200);
+  expect((await http(`${url}/ready`)).status).toBe(200);
+  entrance.obstacle = 'no leader';
+  expect((await http(`${url}/ready`)).status).toBe(503);
+});
+
+onLinux('it picks up a renewed certificate, and keeps its connections', async () => {
+  const tls = { certFile: join(root, 'cert'), keyFile: join(root, 'key') };
+  const issue = (name: string) => {
+    const words = `req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=${name} -out cert -keyout key`;
+    execFileSync('openssl', words.split(' '), { cwd: root, stdio: 'pipe' });
+  };
+  issue('first');
+  const { port, open } = await start({ peersFile, tls });
+  const peer = await open(shop.token, { rejectUnauthorized: false });
+  issue('second');
+  await until(async () => {
+    const socket = connectSecurely({ host: '127.0.0.1', port, rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    const { CN } = socket.getPeerCertificate().subject;
+    return socket.destroy() && CN === 'second';
+  }, 'the new certificate');
+  expect(await peer.ping()).toEqual({ type: 'ping' });
+});
+
+it('only a port that was chosen must be free', async () => {
+  const { port } = await start();
+  await expect(start({ address: `localhost:${port}` })).rejects.toThrow('EADDRINUSE');
+  const other = await start({}, { defaultPort: port });
+  expect(other.errors).toEqual([expect.stringContaining(`localhost:${other.port} instead`)]);
+});
+
+it('it tells its clients that it is ending', async () => {
+  const { open, close, sessions } = await start();
+  const peer = await open(null);
+  await close();
+  expect([await peer.next(), sessions.size]).toEqual([refused('UNAVAILABLE'), 0]);
+});
+
+describe('a hostile peer', () => {
+  onLinux('keeps nobody out with silent connections', async () => {
+    const { raw, dial, open } = await start({ peersFile, maxConnections: 8 });
+    const early = await dial();
+    const flood = await Promise.all(Array.from({ length: 50 }, () => raw('', '127.0.0.2')));
+    await until(() => flood.filter(({ closed }) => !closed).length <= 7, 'the end of most');
+    expect(await early.show(shop.token)).toMatchObject({ type: 'accepted' });
+    expect((await open(shop.token, { localAddress: '127.0.0.2', family: 4 })).first).toMatchObject({
+      type: 'accepted',
+    });
+  });
+
+  it('with a token gets only its share of the connections', async () => {
+    const { open, page, sessions } = await start({ peersFile, maxConnections: 8 });
+    const held = await Promise.all(Array.from({ length: 6 }, () => open(eve.token)));
+    expect((await open(eve.token)).first).toEqual(refused('LIMIT_REACHED'));
+    expect((await http(page, { token: eve.token })).status).toBe(429);
+    expect((await open(shop.token)).first).toMatchObject({ type: 'accepted' });
+    held.forEach(({ socket }) => void socket.terminate());
+    await until(() => sessions.size === 1, 'the end of its sessions');
+    expect((await open(eve.token)).first).toMatchObject({ type: 'accepted' });
+  });
+
+  it('gets only its share of the memory for incomplete frames', async () => {
+    const { open } = await start({ peersFile });
+    const frame = Buffer.alloc(MAX_FRAME_LENGTH, 1);
+    const peers = await Promise.all(
+      Array.from({ length: 210 }, () => open(eve.token, { generateMask: (mask) => mask.fill(0) })),
+    );
+    peers.forEach(({ socket }) => void socket.send(frame, { fin: false }));
+    const first = await until(() => peers.find(({ frames }) => frames.length > 0), 'a refusal');
+    expect(await first.next()).toEqual(refused('LIMIT_REACHED', 'bufferLength'));
+    const honest = await open(shop.token);
+    honest.socket.send(frame);
+    expect(await until(() => honest.frames[0]?.length, 'the echo')).toBe(frame.length);
+  });
+
+  it('is cut off for a long frame, a long body, and for data before its token', async () => {
+    const { url, open, dial } = await start({ peersFile });
+    const [long, early, wordy] = [await open(eve.token), await dial(), await dial()];
+    long.socket.send(Buffer.alloc(MAX_FRAME_LENGTH + 1, 1));
+    expect(await long.closed).toBe(1009);
+    expect(await early.ping()).toEqual(refused('INVALID_MESSAGE'));
+    wordy.socket.send(Buffer.alloc(20_000), { fin: false });
+    expect(await wordy.next()).toEqual(refused('INVALID_MESSAGE', 'before a token'));
+    for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
+      const options = { token: eve.token, headers, body: Buffer.alloc(2 ** 21) };
+      expect((await http(`${url}/topics/a/messages`, options)).status).toBe(413);
+    }
+  });
+
+  it('is cut off for a flood of pipelined requests', async () => {
+    const socket = await (await start()).raw('GET /openapi.json HTTP/1.1\r\nhost: localhost\r\n\r\n'.repeat(500));
+    await until(() => socket.closed, 'the end of the connection');
+  });
+
+  it('that shows no token in time is cut off', async () => {
+    await until(() => slowPeers.every(({ closed }) => closed), 'the deadline');
+  });
+});
