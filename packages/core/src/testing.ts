@@ -8,5 +8,6 @@ export type { DatagramInFlight, LinkModel } from './platform/sim/network-model.t
 export { SeededRandom } from './platform/sim/seeded-random.ts';
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
+export { SimulatedRouter } from './platform/sim/simulated-router.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
 export { wokenPlatform } from './testing/woken-platform.ts';

@@ -19,6 +19,7 @@ import {
 } from './network-model.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedHost } from './simulated-host.ts';
+import type { Place, SimulatedRouter } from './simulated-router.ts';
 import type { SimulatedSocket } from './simulated-socket.ts';
 
 /** Called for each datagram, once per receiving host. `drop` counts as lost. */
@@ -50,6 +51,8 @@ export class SimulatedNetwork {
   multicastAll = true;
   /** Each drops the datagrams between hosts for which it returns true, as a firewall does. */
   readonly filters: ((datagram: DatagramInFlight) => boolean)[] = [];
+  /** Links, partitions and filters see the real addresses of both ends, whatever these routers make of them. */
+  readonly routers: SimulatedRouter[] = [];
   readonly #events: EventQueue;
   readonly #random: SeededRandom;
   readonly #hosts = new Map<string, SimulatedHost>();
@@ -141,8 +144,16 @@ export class SimulatedNetwork {
   }
 
   /** @returns number of bytes sent; 0 if the queue of the link to a single target is full. */
-  send(socket: SimulatedSocket, content: Uint8Array, target: SocketAddress): number {
-    const sourceAddress = sourceFor(socket, target);
+  send(socket: SimulatedSocket, content: Uint8Array, named: SocketAddress): number {
+    const sourceAddress = sourceFor(socket, named);
+    const isRouted = this.routers.length > 0 && !isLoopback(named.address) && !isMulticast(named.address);
+    const route = isRouted ? this.#route({ address: sourceAddress, port: socket.boundPort }, named) : undefined;
+    if (route === 'dropped') {
+      this.counts.sent++;
+      this.counts.lost++;
+      return content.length;
+    }
+    const target = route === undefined ? named : { ...named, ...route.target };
     const hosts = this.#targetHosts(socket, target);
     if (hosts.length === 1 && this.#isCongested(socket, sourceAddress, hosts[0] as SimulatedHost, target)) {
       return 0;
@@ -160,7 +171,7 @@ export class SimulatedNetwork {
         targetPort: target.port,
         targetHost: host.name,
       };
-      this.#carry(socket, host, datagram);
+      this.#carry(socket, host, datagram, route?.source);
     }
     return content.length;
   }
@@ -174,7 +185,19 @@ export class SimulatedNetwork {
     }
   }
 
-  #carry(socket: SimulatedSocket, host: SimulatedHost, datagram: DatagramInFlight): void {
+  /** @returns the source that the receiver sees, and the socket that the datagram really goes to. */
+  #route(from: Place, to: Place): { readonly source: Place; readonly target: Place } | 'dropped' {
+    const { nowNs } = this.#events;
+    const own = this.routers.find((router) => router.isInside(from.address));
+    const source = own === undefined || own.isInside(to.address) ? from : own.leave(from, to, nowNs);
+    let target: Place | undefined = to;
+    for (const router of this.routers) {
+      target = router === own ? target : target && router.enter(source, target, nowNs);
+    }
+    return target === undefined ? 'dropped' : { source, target };
+  }
+
+  #carry(socket: SimulatedSocket, host: SimulatedHost, datagram: DatagramInFlight, source?: Place): void {
     const isLocal = host === socket.host;
     const remoteAddress = isMulticast(datagram.targetAddress) ? addressLike(host, datagram) : datagram.targetAddress;
     if (!isLocal && this.#partitions.has(linkKey(datagram.sourceAddress, remoteAddress))) {
@@ -186,8 +209,9 @@ export class SimulatedNetwork {
       return;
     }
     const link = this.#link(datagram.sourceAddress, remoteAddress, isLocal);
+    const arriving = source ? { ...datagram, sourceAddress: source.address, sourcePort: source.port } : datagram;
     link.carry(datagram.content.length, this.#events.nowNs, (delayNs) => {
-      this.#events.add(delayNs, () => this.#arrive(socket, host, datagram));
+      this.#events.add(delayNs, () => this.#arrive(socket, host, arriving));
     });
   }
 

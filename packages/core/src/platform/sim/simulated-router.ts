@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A router in front of simulated hosts: a stateful firewall, with or without address translation and published ports.
+ * It is the strictest kind. Each pair of sockets gets a port of its own, which admits only the socket that was called.
+ */
+import type { SimulatedHost } from './simulated-host.ts';
+
+/** One end of a datagram's way. */
+export interface Place {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** What a router does. */
+export interface RouterModel {
+  readonly inside: readonly SimulatedHost[];
+  /** The address that the outside sees. Without it the router only filters. */
+  readonly address?: string | undefined;
+  /** The sockets that the outside may call, by their port at the router's address. */
+  readonly published?: ReadonlyMap<number, Place>;
+  /** A flow is forgotten when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
+  readonly timeoutNs?: number;
+}
+
+interface Flow {
+  readonly inner: Place;
+  readonly outer: Place;
+  usedNs: number;
+}
+
+const DEFAULT_TIMEOUT_NS = 30e9;
+const FIRST_PORT = 20_000;
+const PORT_COUNT = 40_000;
+
+/** Add it to `routers` of the network. */
+export class SimulatedRouter {
+  readonly #model: RouterModel;
+  readonly #byInner = new Map<string, Flow>();
+  readonly #byOuter = new Map<string, Flow>();
+  #address: string | undefined;
+  #flowCount = 0;
+
+  constructor(model: RouterModel) {
+    this.#model = model;
+    this.#address = model.address;
+  }
+
+  /** Forgets all flows, so that each gets another port. @param address a new outside address. */
+  restart(address = this.#address): void {
+    this.#address = address;
+    this.#byInner.clear();
+    this.#byOuter.clear();
+  }
+
+  isInside(address: string): boolean {
+    return this.#model.inside.some(({ addresses }) => addresses.includes(address));
+  }
+
+  /** A datagram leaves. @returns its source as the outside sees it. */
+  leave(source: Place, target: Place, nowNs: number): Place {
+    const flow =
+      this.#live(this.#byInner.get(flowKey(source, target)), nowNs) ??
+      this.#open(source, this.#newOuter(source), target, nowNs);
+    flow.usedNs = nowNs;
+    return flow.outer;
+  }
+
+  /** A datagram from the outside passes by. @returns its real target; undefined if it is dropped. */
+  enter(source: Place, target: Place, nowNs: number): Place | undefined {
+    if (target.address !== this.#address && !this.isInside(target.address)) {
+      return target;
+    }
+    const published = target.address === this.#address ? this.#model.published?.get(target.port) : undefined;
+    const flow = this.#live(this.#byOuter.get(flowKey(target, source)), nowNs);
+    return (flow ?? (published && this.#open(published, target, source, nowNs)))?.inner;
+  }
+
+  #newOuter(inner: Place): Place {
+    const address = this.#address;
+    return address === undefined ? inner : { address, port: FIRST_PORT + (this.#flowCount++ % PORT_COUNT) };
+  }
+
+  #open(inner: Place, outer: Place, remote: Place, nowNs: number): Flow {
+    const flow = { inner, outer, usedNs: nowNs };
+    this.#byInner.set(flowKey(inner, remote), flow);
+    this.#byOuter.set(flowKey(outer, remote), flow);
+    return flow;
+  }
+
+  #live(flow: Flow | undefined, nowNs: number): Flow | undefined {
+    return flow !== undefined && nowNs - flow.usedNs < (this.#model.timeoutNs ?? DEFAULT_TIMEOUT_NS) ? flow : undefined;
+  }
+}
+
+function flowKey(near: Place, far: Place): string {
+  return `${near.address} ${near.port} ${far.address} ${far.port}`;
+}
