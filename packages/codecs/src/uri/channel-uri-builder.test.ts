@@ -56,6 +56,9 @@ const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string
   transportSecurity: [false, 'false'],
   owner: ['client:shop', 'client:shop'],
   peerImages: [200, '200'],
+  pathId: [77n, '77'],
+  pathTo: ['a:9000', 'a:9000'],
+  acceptsPaths: [true, 'true'],
   security: ['clients', 'clients'],
 };
 

@@ -267,6 +267,24 @@ export const URI_PARAMETERS = {
     sides: 'S',
     doc: 'Most images that one peer may have in the subscription at a time. An image counts once for each 16 MiB of its term. Further streams are refused, except those of 127.0.0.1 and ::1. A cluster sets it for its ingress.',
   },
+  pathId: {
+    name: 'path-id',
+    kind: int64(),
+    sides: 'PS',
+    doc: 'Random id of the paths that a subscription opens to its senders, through NAT and firewalls. A publication with this id takes such a path, and sends to its endpoint only while there is none. The subscription listens on all interfaces, unless its endpoint is a loopback address. A cluster client sets it.',
+  },
+  pathTo: {
+    name: 'path-to',
+    kind: text(),
+    sides: 'S',
+    doc: 'In a destination of a subscription with path-id: the host and port to which the driver keeps a path open.',
+  },
+  acceptsPaths: {
+    name: 'accepts-paths',
+    kind: boolean(),
+    sides: 'P',
+    doc: 'Whether the control address takes the paths of subscriptions with path-id, for all publications of the driver. Nobody can receive this publication itself. A cluster sets it for its reply endpoint.',
+  },
 } as const satisfies Record<string, ParameterRow>;
 
 /** Name of a parameter in options and in the builder. */

@@ -141,6 +141,9 @@ export class UdpChannelResolution {
   }
 
   #multicast(endpoint: SocketAddress, found: FoundInterface): UdpChannel {
+    if (this.#parameters.path !== undefined) {
+      refuseChannel(this.#parameters.uri, 'path-id needs a unicast endpoint');
+    }
     const ttl = uriParameter(parseChannel(this.#parameters.uri, 'udp'), 'ttl');
     const local = this.#localAddress(endpoint.family, found);
     return this.#build({
@@ -163,8 +166,10 @@ export class UdpChannelResolution {
     const hasExplicitControl = found === undefined;
     const localText = hasExplicitControl ? controlText : `${found.hostText}:${found.address.port}`;
     const suffix = this.#uniqueSuffix(hasExplicitControl ? local : undefined);
+    const { path } = this.#parameters;
     return this.#build({
-      canonicalForm: canonicalForm(localText, endpointText) + suffix,
+      // Receivers behind two NATs can have the same address.
+      canonicalForm: canonicalForm(localText, endpointText) + suffix + (path === undefined ? '' : `@${path.id}`),
       isMulticast: false,
       hasExplicitControl,
       remoteData: remote,
@@ -279,6 +284,7 @@ function udpChannelParameters(text: string) {
     tag,
     security: uriParameter(uri, 'security'),
     ...ownerKeyName(uri),
+    ...pathParameters(uri),
     interfaceText: uri.get('interface'),
     socketReceiveBufferLength: uriParameter(uri, 'socketRcvbufLength') ?? 0,
     socketSendBufferLength: uriParameter(uri, 'socketSndbufLength') ?? 0,
@@ -295,6 +301,23 @@ function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undef
   // A response channel sends only to where a request came from. Replicas share its port with the members.
   const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
   return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
+}
+
+function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPaths'> {
+  const id = uriParameter(uri, 'pathId');
+  const acceptsPaths = uriParameter(uri, 'acceptsPaths');
+  if (acceptsPaths && !uri.containsKey('control')) {
+    refuseChannel(uri, 'accepts-paths=true needs a control address');
+  }
+  if (id === undefined) {
+    return acceptsPaths ? { acceptsPaths } : {};
+  }
+  const clash = ['control', 'control-mode', 'gtag'].find((name) => uri.containsKey(name));
+  if (clash !== undefined) {
+    refuseChannel(uri, `path-id can't be combined with ${clash}=${uri.get(clash)}`);
+  }
+  const owner = parseIdentity(uriParameter(uri, 'owner'));
+  return { path: { id, keyName: owner && keyNameOf(owner) } };
 }
 
 /** Refuses `ats`, as the C driver does. Ignoring it, as the Java driver does, would send plain text unnoticed. */

@@ -7,6 +7,9 @@ import type { SocketAddress } from '@aeron/core/internal';
  */
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
+/** How often a subscription renews its paths. A NAT forgets a silent one after 30 s or more, or when it restarts. */
+export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;
+
 /** How the endpoint gets its destinations. @source aeron-driver/ControlMode */
 export type ControlMode = 'none' | 'manual' | 'dynamic' | 'response';
 
@@ -30,6 +33,9 @@ export interface UdpChannel {
   readonly security?: ChannelSecurity | undefined;
   /** Name of the key of the client that has asked for the publication. */
   readonly ownerKeyName?: string | undefined;
+  /** The parameter `path-id`, and the name of the only key that may open that path. */
+  readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
+  readonly acceptsPaths?: boolean;
   /** The first of `tags`. */
   readonly tag: bigint | undefined;
   /** Publications send to this address. Subscriptions bind to it. */
@@ -56,6 +62,15 @@ export interface UdpChannel {
 
 export function canonicalForm(localText: string, remoteText: string): string {
   return `UDP-${localText}-${remoteText}`;
+}
+
+/** The number by which the probe of a path tells the address to which it was sent. */
+export function routeIdOf({ address, port }: SocketAddress): number {
+  let hash = 0;
+  for (let i = 0; i < address.length; i++) {
+    hash = (Math.imul(hash, 31) + address.charCodeAt(i)) | 0;
+  }
+  return (Math.imul(hash, 65_599) + port) | 0;
 }
 
 /** Whether the destinations are added later, by clients or by receivers. */

@@ -105,6 +105,9 @@ export class AgentEvents {
       case 're-resolve':
         this.#tasks.push(reResolve(event, this.#dependencies));
         break;
+      case 'resolve-path':
+        this.#tasks.push(resolvePath(event, this.#dependencies));
+        break;
       case 'send-endpoint-moved':
         sendEndpoints.byId(event.endpointId)?.status.onMoved(event.isConnected);
         break;
@@ -213,6 +216,15 @@ export class AgentEvents {
       this.#dependencies.onError(toError(error));
     }
   }
+}
+
+/** A name without an address is no error here: a cluster also announces names that only its own network knows. */
+function* resolvePath(
+  { target, isRepeated }: Event<'resolve-path'>,
+  { natives, receiver }: ConductorDependencies,
+): Steps {
+  const { address } = yield* resultOf(natives.resolveAddress(target, 'control', isRepeated));
+  receiver.send({ kind: 'path-resolved', target, address });
 }
 
 // Sender and receiver ask for this if they have not heard from an address for a while. Conductor only.

@@ -64,7 +64,8 @@ class Scene {
   sendDestinations(): number[] {
     let left: { id: number; place: string }[] = [];
     for (const command of this.harness.agents.commands) {
-      const place = 'address' in command ? JSON.stringify([command.endpointId, command.address]) : '';
+      const place =
+        'address' in command && 'endpointId' in command ? JSON.stringify([command.endpointId, command.address]) : '';
       if (command.kind === 'add-send-destination') {
         left.push({ id: command.destinationId, place });
       } else if (command.kind === 'remove-send-destination') {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that add and remove the destinations of publications and of subscriptions. Conductor only. */
 import { ErrorCode, type RemoveDestinationByIdFlyweight } from '@aeron/codecs/internal';
-import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import { parseHostAndPort } from '../channels/address-resolution.ts';
+import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
 import { parseChannel } from '../channels/parse-channel.ts';
 import { checkAllowsManualControl, checkDestinationUri, sendDestinationEndpoint } from '../rules/channel-rules.ts';
 import { checkDestinationSecurity } from '../rules/channel-security.ts';
@@ -77,9 +78,14 @@ function findSendEndpoint(
 
 // ADD_RCV_DESTINATION and REMOVE_RCV_DESTINATION for UDP channels. Conductor only.
 
+const PATH_DESTINATION = /^aeron:udp\?path-to=([^|=]+)$/;
+
 /** @source aeron-driver/DriverConductor (AddRcvNetworkDestinationCommand) */
 export function* addReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
+  if (tryChangePath(request, true, dependencies)) {
+    return;
+  }
   checkDestinationUri(parseChannel(channel, 'udp'));
   const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
   const { endpoint } = findMultiDestinationSubscription(registrationId, dependencies);
@@ -90,11 +96,34 @@ export function* addReceiveDestination(request: DestinationRequest, dependencies
 /** @source aeron-driver/DriverConductor (RemoveRcvNetworkDestinationCommand) */
 export function* removeReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
+  if (tryChangePath(request, false, dependencies)) {
+    return;
+  }
   findReceiveEndpoint(registrationId, dependencies);
   const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
   const endpoint = findReceiveEndpoint(registrationId, dependencies);
   yield* dependencies.receiveEndpoints.removeDestination(endpoint, udpChannel);
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+}
+
+/** The receiver has the name resolved later, so a slow one holds up nothing. @returns false without `path-to`. */
+function tryChangePath(
+  { correlationId, registrationId, channel }: DestinationRequest,
+  isAdded: boolean,
+  { clientProxy, receiver, subscriptionLinks }: ConductorDependencies,
+): boolean {
+  const target = PATH_DESTINATION.exec(channel)?.[1];
+  if (target === undefined) {
+    return false;
+  }
+  parseHostAndPort(target);
+  const endpoint = subscriptionLinks.find((link) => link.registrationId === registrationId)?.endpoint;
+  if (endpoint?.channel.path === undefined) {
+    return refuseChannel(channel, `path-to needs a subscription with path-id: registrationId=${registrationId}`);
+  }
+  receiver.send({ kind: 'change-path', endpointId: endpoint.endpointId, target, isAdded });
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  return true;
 }
 
 function findReceiveEndpoint(

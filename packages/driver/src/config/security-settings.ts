@@ -39,6 +39,11 @@ export const securitySettings = settingsTable(
       default: '',
       doc: 'Ports that the network translates, each as `outside:inside`, such as `40123:20121`. Without this, a driver with keys refuses handshakes that were sent to another port.',
     }),
+    securityPublishedToClients: boolean({
+      property: 'aeron.security.published.to.clients',
+      default: false,
+      doc: 'Whether clients may reach this driver at any address and port outside its own subnet, without a declaration. It has no effect if the line of this driver in the peers file lists addresses. A typed service turns it on.',
+    }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',
       default: 'auto',

@@ -46,8 +46,12 @@ export class ImageConnection {
     this.isEos = false;
   }
 
+  isAt(address: string, port: number): boolean {
+    return isFrom(this.controlAddress, address, port);
+  }
+
   /**
-   * Called for a frame that a sender repeats while it is idle. If it comes from another address for some time, and
+   * Called for a heartbeat, a SETUP or data within the window. If these come from another address for some time, and
    * nothing from the control address, the sender has moved, or a router in between has changed its address. Then
    * feedback goes to the new address. As long as the sender is there, nobody else can take its place.
    *

@@ -26,7 +26,7 @@ import {
   NS_PER_MS,
   type SocketAddress,
 } from '@aeron/core/internal';
-import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, routeIdOf, type UdpChannel } from '../channels/udp-channel.ts';
 import type { ImageRefusal } from '../shared/agent-commands.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../strategies/loss-generator.ts';
@@ -72,7 +72,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     const { channel, endpointId, receiverId } = command;
     this.endpointId = endpointId;
     this.channel = channel;
-    this.frames = new ControlFrames(receiverId, channel.groupTag ?? dependencies.config.receiverGroupTag);
+    const groupTag = channel.path?.id ?? channel.groupTag ?? dependencies.config.receiverGroupTag;
+    this.frames = new ControlFrames(receiverId, groupTag);
     this.now = dependencies.time.now;
     this.job = dependencies.schedule.add(this, { stage: ReceiverStage.SOCKETS, repeats: false, needsWakeUps: true });
     this.transports = new TransportTable(command, dependencies, this.job.wake.bind(this.job, undefined));
@@ -192,6 +193,19 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     }
   }
 
+  /** Opens or renews a path. It is normal that some targets have no route from here, so that is only counted. @cold */
+  probePath(target: SocketAddress): void {
+    const transport = this.transports.at(0);
+    if (transport?.isOpen && transport.bindAddress.family === target.family) {
+      transport.secureSocket?.tolerateSilence(target);
+      try {
+        this.#transmit(transport, this.#setupRequest(0, routeIdOf(target)), target);
+      } catch {
+        this.#dependencies.counters.shortSends.increment();
+      }
+    }
+  }
+
   /** @cold */
   admitSession(datagram: ReceivedDatagram): boolean {
     return this.#dependencies.newStreams.spend(datagram.identity, this.now.ns / NS_PER_MS);
@@ -266,6 +280,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   #requestSetup(transport: ReceiveTransport, target: SocketAddress, streamId: number, sessionId: number): void {
+    this.#sendOne(transport, this.#setupRequest(streamId, sessionId), target);
+  }
+
+  #setupRequest(streamId: number, sessionId: number): Frame {
     const { statusMessage } = this.frames;
     statusMessage.flags = STATUS_MESSAGE_SEND_SETUP_FLAG;
     statusMessage.sessionId = sessionId;
@@ -273,7 +291,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     statusMessage.consumptionTermId = 0;
     statusMessage.consumptionTermOffset = 0;
     statusMessage.receiverWindowLength = 0;
-    this.#sendOne(transport, statusMessage, target);
+    return statusMessage;
   }
 
   #sendOne(transport: ReceiveTransport, frame: Frame, target: SocketAddress): void {

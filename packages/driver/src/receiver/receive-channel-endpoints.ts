@@ -9,6 +9,7 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { ReceiverCommand } from '../shared/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
+import { PathKeeper } from './path-keeper.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';
@@ -20,6 +21,7 @@ export class ReceiveChannelEndpoints {
   readonly #dependencies: ReceiverDependencies;
   readonly #endpointLoss: ReceiverResources['endpointLoss'];
   readonly #images: ReceiverImages;
+  readonly #paths: PathKeeper;
   readonly #endpoints: ReceiveChannelEndpoint[] = [];
 
   constructor(
@@ -30,6 +32,7 @@ export class ReceiveChannelEndpoints {
     this.#dependencies = dependencies;
     this.#endpointLoss = endpointLoss;
     this.#images = images;
+    this.#paths = new PathKeeper(dependencies.outbox);
   }
 
   get isEmpty(): boolean {
@@ -54,6 +57,7 @@ export class ReceiveChannelEndpoints {
         workCount += endpoint.onTimers(now);
       }
     }
+    this.#paths.onTimers(now);
     return workCount;
   }
 
@@ -107,6 +111,19 @@ export class ReceiveChannelEndpoints {
       // Also after an error, because the conductor runs no other command until it has this answer.
       this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
     }
+  }
+
+  changePath({ endpointId, target, isAdded }: Command<'change-path'>): void {
+    const endpoint = this.find(endpointId);
+    if (endpoint !== undefined && isAdded) {
+      this.#paths.add(endpoint, target);
+    } else if (endpoint !== undefined) {
+      this.#paths.remove(endpoint, [target]);
+    }
+  }
+
+  onPathResolved({ target, address }: Command<'path-resolved'>): void {
+    this.#paths.onResolved(target, address, this.#dependencies.time.now.ns);
   }
 
   /** Called when a name was resolved again. SETUP requests go to the new address from now on. */
@@ -205,6 +222,7 @@ export class ReceiveChannelEndpoints {
 
   #forget(endpoint: ReceiveChannelEndpoint): void {
     endpoint.job.close();
+    this.#paths.remove(endpoint);
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);
   }
 }

@@ -10,6 +10,7 @@ import {
   type DatagramSocket,
   type SocketAddress,
 } from '@aeron/core/internal';
+import { isLoopbackAddress, wildcardAddress } from '../channels/ip-addresses.ts';
 import { MulticastMembership } from '../channels/path-problems.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
@@ -107,6 +108,10 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
     sendBufferLength,
     receiveBufferLength,
   };
+  if (channel.path !== undefined && !isLoopbackAddress(bindAddress.address)) {
+    // Its paths may leave by several interfaces, and must outlast a change of this machine's address.
+    return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...common };
+  }
   if (!channel.isMulticast) {
     return { bind: bindAddress, ...common };
   }

@@ -203,7 +203,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       if (position + length > this.#quotaEnd.value) {
         this.#readQuota();
       }
-      this.#onPacket(datagram);
+      const connection = this.#onPacket(datagram);
+      if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
+        this.#followSender(connection, datagram); // a steady stream has no heartbeats
+      }
       if (position + length <= this.#quotaEnd.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {

@@ -149,6 +149,8 @@ function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: Rec
     'add-receive-destination': (command) => endpoints.addDestination(command),
     'remove-receive-destination': (command) => endpoints.removeDestination(command),
     'receive-endpoint-resolved': (command) => endpoints.onResolved(command),
+    'change-path': (command) => endpoints.changePath(command),
+    'path-resolved': (command) => endpoints.onPathResolved(command),
     'add-interest': ({ endpointId, streamId, sessionId }) => {
       const endpoint = endpoints.find(endpointId);
       endpoint?.dispatcher.addInterest(streamId, sessionId);

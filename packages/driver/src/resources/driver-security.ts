@@ -59,8 +59,11 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
   const counters: SecurityCounters = eachCounter((name) => new AtomicCounter(values, security.counterIds[name]));
   const sharedKeys = new SharedKeys(security.keyMemory);
   const isPortable = config.securityAead === 'portable';
-  const publishedPorts = config.securityPublishedPorts;
-  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, publishedPorts });
+  const published = {
+    publishedPorts: config.securityPublishedPorts,
+    isPublishedToClients: config.securityPublishedToClients,
+  };
+  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, ...published });
 }
 
 /**

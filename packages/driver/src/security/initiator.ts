@@ -193,7 +193,8 @@ export class Initiator {
     // A peer that came by itself comes again by itself if it has another key.
     const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
     link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
-    if (lastPeer === undefined && !link.wasReported && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
+    const isWorthReport = lastPeer === undefined && !link.wasReported && !link.mayBeSilent;
+    if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
       link.wasReported = true;
       dependencies.explain('unanswered', `address=${name.address} port=${name.port}`);
     }
@@ -234,6 +235,6 @@ export class Initiator {
     if (link.cookie !== undefined) {
       putMac(this.#table.dependencies.crypto, link.cookie, datagram, INITIATION_MAC2_OFFSET);
     }
-    this.#table.send(datagram, datagram.length, link.handshakeAddress);
+    this.#table.send(datagram, datagram.length, link.handshakeAddress, link.mayBeSilent);
   }
 }

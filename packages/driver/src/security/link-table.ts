@@ -157,7 +157,7 @@ export class LinkTable {
   }
 
   /** Sends a datagram of the security layer. Timers repeat what is lost. */
-  send(bytes: Uint8Array, length: number, target: SocketAddress): void {
+  send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
       // A connected socket refuses one datagram after each one that has met a closed port.
       if (this.socket.send(bytes, 0, length, target) === 0) {
@@ -165,7 +165,9 @@ export class LinkTable {
       }
     } catch (error) {
       const { code = toError(error).message } = error as { code?: string };
-      this.dependencies.explain('unsent', `address=${target.address} cause=${code}`);
+      if (!mayFail) {
+        this.dependencies.explain('unsent', `address=${target.address} cause=${code}`);
+      }
     }
   }
 

@@ -55,6 +55,8 @@ export class Link {
   readonly initiations = new Map<Peer, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
+  /** Whether it is normal that the address can't be reached. */
+  mayBeSilent = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
   constructor(name: SocketAddress, isOutbound: boolean, nowMs: number) {

@@ -170,7 +170,7 @@ export class Responder {
       dependencies.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;
     }
-    if (renews === undefined && !this.#isTarget(offer, own)) {
+    if (renews === undefined && !this.#isTarget(offer, own) && !this.#isPublished(offer, own, peer)) {
       dependencies.refuse('misdirected', `sentTo=${hostText(offer.targetHost)} port=${offer.targetPort} ${who}`);
       return false;
     }
@@ -189,6 +189,14 @@ export class Responder {
     const link = previous?.link;
     const isThere = link?.address.address === address.address && link.address.port === address.port;
     return previous?.facts.peer === peer || isThere ? link : undefined;
+  }
+
+  /** Whether a client may have come through a published port that nobody has declared. See ADR 276. */
+  #isPublished({ targetHost }: Offer, own: OwnKey, { role }: Origin['peer']): boolean {
+    const { socket, dependencies } = this.#table;
+    const bound = socket.localAddress;
+    const isAllowed = dependencies.isPublishedToClients && role === 'client' && own.peer.hosts.length === 0;
+    return isAllowed && bound !== undefined && !dependencies.isNeighbour(hostText(targetHost), hostOf(bound.address));
   }
 
   /**

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the secure sockets of one agent share. */
-import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import { parseIpAddress, type SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import { isPrefixEqual } from '../channels/ip-addresses.ts';
 import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
 import { Keyring, type Peer } from './keyring.ts';
@@ -32,6 +33,7 @@ export interface SecurityDependencies {
   readonly notice?: (text: string) => void;
   /** Each as `outside:inside`. */
   readonly publishedPorts?: readonly string[];
+  readonly isPublishedToClients?: boolean;
 }
 
 /** Binds the version of the protocol and the header of the initiation to the handshake. */
@@ -47,6 +49,7 @@ export class SecureSocketDependencies {
   readonly explanations: Explanations;
   readonly guard: FloodGuard;
   readonly publishedPorts: readonly string[];
+  readonly isPublishedToClients: boolean;
   readonly guesses = new TokenBucket(GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
   /** Datagrams on their way out and in. They are valid during one call. */
@@ -70,11 +73,13 @@ export class SecureSocketDependencies {
     onError,
     notice,
     publishedPorts = [],
+    isPublishedToClients = false,
   }: SecurityDependencies) {
     const crypto = platform.cryptography;
     this.crypto = crypto;
     this.keyring = new Keyring(crypto, (host) => this.isLocalHost(host));
     this.publishedPorts = publishedPorts;
+    this.isPublishedToClients = isPublishedToClients;
     this.#notice = notice;
     this.sharedKeys = sharedKeys;
     this.counters = counters;
@@ -112,6 +117,18 @@ export class SecureSocketDependencies {
       this.#hosts = this.#platform.datagrams.interfaces().map(({ address }) => hostOf(address));
     }
     return this.#hosts.includes(host);
+  }
+
+  /** Whether an address is in the subnet of a socket, where nothing needs to be translated. */
+  isNeighbour(address: string, boundHost: string): boolean {
+    const bytes = parseIpAddress(address);
+    return this.#platform.datagrams.interfaces().some(({ address: own, isLoopback, prefixLength }) => {
+      const isBound = ANY_HOST.test(boundHost)
+        ? !isLoopback
+        : hostOf(own) === boundHost || (isLoopback && LOOPBACK_HOST.test(boundHost));
+      const ownBytes = isBound ? parseIpAddress(own) : undefined;
+      return bytes !== undefined && ownBytes?.length === bytes.length && isPrefixEqual(ownBytes, bytes, prefixLength);
+    });
   }
 
   /** Logs a key once for each address, although all agents have sessions with it, and renew them. */

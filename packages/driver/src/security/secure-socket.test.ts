@@ -489,6 +489,32 @@ describe('keys', () => {
     expect(b.received).toEqual(received);
   });
 
+  it.each([
+    ['a client from outside', {}, ['x']],
+    ['nobody without the setting', { isPublishedToClients: false }, []],
+    ['no member', { role: 'member' }, []],
+    ['no client that has called a neighbour', { address: '10.0.0.99' }, []],
+    ['no client if the driver lists its addresses', { addresses: ['10.0.0.2'] }, []],
+  ] as const)('admit %s through a port that was not declared', (_, differences, received) => {
+    const usual = { isPublishedToClients: true, role: 'client', address: '203.0.113.1', addresses: [] } as const;
+    const { isPublishedToClients, role, address, addresses } = { ...usual, ...differences };
+    const { scene, tap, keys, a, b } = pair(1, {}, { audience: 'clients', isPublishedToClients });
+    const outside = { ...ELSEWHERE, port: 14_000, address };
+    scene.world.host('router', { addresses: [address] });
+    tap.onDatagram = (datagram) => {
+      tap.inject({
+        ...datagram,
+        ...(datagram.target.address === address ? { target: b.address } : { source: outside }),
+      });
+      return 'drop';
+    };
+    b.setKeys(keys.b, { ...keys.a, role }, { ...keys.b, addresses });
+    scene.elapse(20);
+    a.send('x', outside);
+    scene.elapse(5);
+    expect(b.received).toEqual(received);
+  });
+
   it.each(['a', 'b'] as const)('of %s rotate without a loss, and stop working when they are revoked', (name) => {
     const parts = connected();
     const { scene, keys, a, b } = parts;

@@ -188,6 +188,17 @@ export class SecureSocket implements DatagramSocket {
     return this.#linksByTarget.get(address)?.current?.facts.peer;
   }
 
+  /** The name of the key that could read a datagram to this address. Undefined if that would wait for a handshake. */
+  keyNameAt(address: SocketAddress): string | undefined {
+    const session = this.#linkOf(address).current;
+    return session?.canEncrypt(this.runLimit) ? session.facts.peer.name : undefined;
+  }
+
+  /** Keeps it out of the error log that this address can't be reached. @cold */
+  tolerateSilence(address: SocketAddress): void {
+    this.#linkOf(address).mayBeSilent = true;
+  }
+
   /** @cold */
   onTick(hasNewKeys: boolean): void {
     const { nowMs } = this.#dependencies;
@@ -201,9 +212,7 @@ export class SecureSocket implements DatagramSocket {
 
   /** Finds the link of a datagram that is about to be sent. */
   #use(target: SocketAddress | undefined): Link {
-    const address = this.#table.connected ?? target ?? throwNoTarget();
-    const known = this.#linksByTarget.get(address);
-    const link = known === undefined || known.isClosed ? this.#find(address) : known;
+    const link = this.#linkOf(this.#table.connected ?? target ?? throwNoTarget());
     const { nowMs } = this.#dependencies;
     link.lastUseMs = nowMs;
     link.owedSinceMs = NEVER;
@@ -211,6 +220,11 @@ export class SecureSocket implements DatagramSocket {
       link.unansweredSinceMs = nowMs;
     }
     return link;
+  }
+
+  #linkOf(address: SocketAddress): Link {
+    const known = this.#linksByTarget.get(address);
+    return known === undefined || known.isClosed ? this.#find(address) : known;
   }
 
   /** @cold */

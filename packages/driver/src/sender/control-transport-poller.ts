@@ -86,8 +86,8 @@ export class ControlTransportPoller {
     return endpoint.poll(this.#handler, this.#counters);
   }
 
-  #onDatagram(endpoint: SendChannelEndpoint, bytes: Uint8Array, offset: number, length: number): void {
-    const buffer = endpoint.onDatagram(bytes);
+  #onDatagram(receiver: SendChannelEndpoint, bytes: Uint8Array, offset: number, length: number): void {
+    const buffer = receiver.onDatagram(bytes);
     if (this.#events.isOn.FRAME_IN) {
       this.#events.logFrame('FRAME_IN', this.#sourceAddress, this.#sourcePort, buffer, offset, length);
     }
@@ -96,7 +96,12 @@ export class ControlTransportPoller {
       this.#outbox.onInvalidPacket(bytes, offset, length, this.#sourceAddress, this.#nowNs);
       return;
     }
-    switch (buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET)) {
+    const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
+    const endpoint = receiver.acceptsPaths ? this.#route(receiver, type, buffer, offset) : receiver;
+    if (endpoint === undefined) {
+      return;
+    }
+    switch (type) {
       case FrameType.SM:
         if (!this.#isLost(endpoint, buffer, offset, length)) {
           this.#onStatusMessage(endpoint, this.#statusMessage.wrap(buffer, offset));
@@ -120,6 +125,11 @@ export class ControlTransportPoller {
         break;
       default: // what goes to receivers only
     }
+  }
+
+  #route({ paths, sockets }: SendChannelEndpoint, type: number, buffer: AtomicBuffer, offset: number) {
+    const status = type === FrameType.SM ? this.#statusMessage.wrap(buffer, offset) : undefined;
+    return paths.route(sockets.control, this.#sourceAddress, this.#sourcePort, status);
   }
 
   #isLost(endpoint: SendChannelEndpoint, buffer: AtomicBuffer, offset: number, length: number): boolean {

@@ -111,7 +111,8 @@ function unicastOptions(
   { channel, isUnicastConnected, onReadable, ...lengths }: EndpointSocketOptions,
   bind: SocketAddress,
 ): DatagramOptions {
-  const hasOneDestination = channel.controlMode === 'none' && channel.hasExplicitEndpoint;
+  // A receiver that opens a path may have an endpoint to which there is no route. Connecting would fail.
+  const hasOneDestination = channel.controlMode === 'none' && channel.hasExplicitEndpoint && channel.path === undefined;
   return {
     bind,
     onReadable,

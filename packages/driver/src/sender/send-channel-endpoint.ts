@@ -20,11 +20,13 @@ import {
   type SocketAddress,
 } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import { SecureSocket } from '../security/secure-socket.ts';
 import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { LossGenerator } from '../strategies/loss-generator.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from './multi-destination.ts';
+import type { ReplyPath, ReplyPaths } from './reply-paths.ts';
 import type { SendTimestamp } from './send-timestamp.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
@@ -40,6 +42,7 @@ export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 export interface SendChannelEndpointOptions extends SenderShared {
   /** The work of its job. */
   readonly poll: (endpoint: SendChannelEndpoint) => number;
+  readonly paths: ReplyPaths<SendChannelEndpoint>;
   readonly endpointId: number;
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;
@@ -59,7 +62,12 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly sockets: EndpointSockets;
   /** Reads the control socket. */
   readonly job: Job;
+  /** Those of the whole sender. */
+  readonly paths: ReplyPaths<SendChannelEndpoint>;
+  readonly acceptsPaths: boolean;
   isOpen = false;
+  /** Once its receiver has opened it, it takes the place of the own socket and of the channel's address. */
+  readonly #path: ReplyPath<SendChannelEndpoint> | undefined;
   readonly #publications: SenderPublication[] = [];
   readonly #publicationsByStream = new Map<number, Map<number, SenderPublication>>();
   readonly #clock: Clock;
@@ -96,6 +104,11 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.#address = options.channel.remoteData;
     this.#lastResolutionNs = options.clock.nanoTime();
     this.#part = new TermRun(options.sockets.data.runLimit);
+    const { path, acceptsPaths = false } = options.channel;
+    const keyName = options.sockets.data instanceof SecureSocket ? path?.keyName : '';
+    this.paths = options.paths;
+    this.acceptsPaths = acceptsPaths;
+    this.#path = path === undefined || keyName === undefined ? undefined : this.paths.take(keyName, path.id, this);
     const work = { doWork: options.poll.bind(undefined, this) };
     this.job = options.schedule.add(work, { stage: SenderStage.CONTROL, repeats: false, needsWakeUps: true });
   }
@@ -144,24 +157,34 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /** @returns how many datagrams of the run were accepted. */
-  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number {
+  sendDatagrams(buffer: AtomicBuffer, offset: number, run: TermRun, named: SocketAddress): number {
+    const path = this.#path;
+    const address = path?.socket === undefined ? named : path.target;
+    if (address === undefined) {
+      return run.count; // as if they were lost
+    }
     if (this.#events.isOn.FRAME_OUT) {
       this.#logRun(buffer, offset, run, address);
     }
     try {
-      return this.sockets.data.sendRun(buffer.bytes, offset, run.lengths, run.count, address);
+      return (path?.socket ?? this.sockets.data).sendRun(buffer.bytes, offset, run.lengths, run.count, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;
     }
   }
 
-  sendDatagram(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number {
+  sendDatagram(buffer: AtomicBuffer, offset: number, length: number, named: SocketAddress): number {
+    const path = this.#path;
+    const address = path?.socket === undefined ? named : path.target;
+    if (address === undefined) {
+      return length;
+    }
     if (this.#events.isOn.FRAME_OUT) {
       this.#events.logFrame('FRAME_OUT', address.address, address.port, buffer, offset, length);
     }
     try {
-      return this.sockets.data.send(buffer.bytes, offset, length, address);
+      return (path?.socket ?? this.sockets.data).send(buffer.bytes, offset, length, address);
     } catch (error) {
       this.#onSendError(error, address);
       return 0;
@@ -179,7 +202,8 @@ export class SendChannelEndpoint implements DestinationSocket {
     const control = this.sockets.control;
     let bytesReceived = 0;
     // Each publication adds status messages, and makes a pass longer.
-    const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, this.#publications.length);
+    const streamCount = this.acceptsPaths ? counters.publicationCount : this.#publications.length;
+    const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, streamCount);
     for (let i = 0; i < limit; i++) {
       const countBefore = this.#receivedCount;
       const length = control.poll(handler, 0, 1);
@@ -320,6 +344,11 @@ export class SendChannelEndpoint implements DestinationSocket {
   close(): void {
     this.isOpen = false;
     this.job.close();
+    if (this.#path !== undefined) {
+      this.paths.release(this.#path, this);
+    } else if (this.acceptsPaths) {
+      this.paths.onSocketClosed(this.sockets.control);
+    }
     this.sockets.close();
   }
 

@@ -25,6 +25,7 @@ import type { FlowControl, FlowControlListener } from '../strategies/flow-contro
 import { NO_LOSS } from '../strategies/loss-generator.ts';
 import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
+import { ReplyPaths } from './reply-paths.ts';
 import { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SendTimestamp } from './send-timestamp.ts';
 import { SenderPublication } from './sender-publication.ts';
@@ -42,6 +43,7 @@ export class SenderCommands {
   readonly #shared: SenderShared;
   readonly #poll: (endpoint: SendChannelEndpoint) => number;
   readonly #ports: WildcardPortManager;
+  readonly #paths: ReplyPaths<SendChannelEndpoint>;
   /** Endpoints whose sockets are being opened. */
   readonly #opening: SendChannelEndpoint[] = [];
   /** Endpoints whose sockets are being reconnected. */
@@ -52,6 +54,7 @@ export class SenderCommands {
     this.#poll = poll;
     this.#resources = resources;
     this.#shared = shared;
+    this.#paths = new ReplyPaths(shared.clock.now);
     this.#ports = new WildcardPortManager(resources.config.wildcardPortRange, true);
   }
 
@@ -145,6 +148,7 @@ export class SenderCommands {
     const loss = endpointLoss?.(channel) ?? NO_LOSS;
     const endpoint: SendChannelEndpoint = new SendChannelEndpoint({
       poll: this.#poll,
+      paths: this.#paths,
       endpointId,
       channel,
       sockets: new EndpointSockets(security?.sockets(channel.security, true, channel.ownerKeyName) ?? datagrams, {

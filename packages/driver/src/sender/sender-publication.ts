@@ -155,6 +155,9 @@ export class SenderPublication {
     if (this.#job.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
       return 0;
     }
+    if (this.output.endpoint.acceptsPaths) {
+      return 0; // it only holds the socket
+    }
     if (!this.output.endpoint.isOpen) {
       this.#job.poll();
       return 0;

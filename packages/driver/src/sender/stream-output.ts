@@ -18,6 +18,7 @@ export interface OutputEndpoint {
   readonly sockets: EndpointSockets;
   readonly destinations: MultiDestination | undefined;
   readonly isOpen: boolean;
+  readonly acceptsPaths: boolean;
   readonly multicastTtl: number;
   readonly runLimit: number;
   send(buffer: AtomicBuffer, offset: number, length: number): number;

@@ -146,6 +146,8 @@ export type ReceiverCommand =
       readonly channel: UdpChannel;
     }
   | { readonly kind: 'remove-receive-destination'; readonly endpointId: number; readonly destinationId: number }
+  | { readonly kind: 'change-path'; readonly endpointId: number; readonly target: string; readonly isAdded: boolean }
+  | { readonly kind: 'path-resolved'; readonly target: string; readonly address: SocketAddress | undefined }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
   /** Gives back the pages of an image between two positions of one term, unless packets have reached them. */
   | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }
@@ -197,6 +199,8 @@ export type ConductorCommand =
       readonly endpoint: string;
       readonly address: SocketAddress | undefined;
     }
+  /** Asks for the address of a `path-to`. The answer is `path-resolved`. */
+  | { readonly kind: 'resolve-path'; readonly target: string; readonly isRepeated: boolean }
   /** The address of the endpoint has changed. `isConnected`: whether the new address is reachable. */
   | { readonly kind: 'send-endpoint-moved'; readonly endpointId: number; readonly isConnected: boolean }
   /** An ERR frame from an active receiver. */

@@ -67,6 +67,7 @@ export interface EndOptions {
   readonly audience?: Audience;
   readonly isPublisher?: boolean;
   readonly publishedPorts?: readonly string[];
+  readonly isPublishedToClients?: boolean;
 }
 
 /** One secure socket with its own agent. */
@@ -94,6 +95,7 @@ export class SecureEnd {
       onError,
       notice: (text) => this.notices.push(text),
       publishedPorts,
+      isPublishedToClients: options.isPublishedToClients === true,
     });
     this.address = { family: 'IPv4', address, port };
     const bind = { ...this.address, address: '0.0.0.0' };

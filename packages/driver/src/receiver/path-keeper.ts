@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the paths open by which senders reach the subscriptions that have a `path-id`: it sends a probe to each of
+ * their targets at intervals. The sender's half is sender/reply-paths.ts. Runs in the receiver. See ADR 276.
+ */
+import type { CycleTime, SocketAddress } from '@aeron/core/internal';
+import { isSameSocketAddress } from '../channels/ip-addresses.ts';
+import { DESTINATION_TIMEOUT_NS, PATH_PROBE_INTERVAL_NS } from '../channels/udp-channel.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
+import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
+
+/** A subscription without an image waits for a sender that may just be starting, so all goes this much faster. */
+const HASTE = 5;
+const TICK_NS = PATH_PROBE_INTERVAL_NS / HASTE;
+
+/** All subscriptions share the look-ups of a name. */
+interface Target {
+  readonly name: string;
+  /** With the time of their last probe. */
+  readonly endpoints: Map<ReceiveChannelEndpoint, number>;
+  address: SocketAddress | undefined;
+  /** Infinite during a look-up. */
+  resolvedNs: number;
+}
+
+export class PathKeeper {
+  readonly #outbox: ConductorOutbox;
+  readonly #targets = new Map<string, Target>();
+  #nextTickNs = Number.NEGATIVE_INFINITY;
+
+  constructor(outbox: ConductorOutbox) {
+    this.#outbox = outbox;
+  }
+
+  add(endpoint: ReceiveChannelEndpoint, name: string): void {
+    const never = Number.NEGATIVE_INFINITY;
+    const target = this.#targets.get(name) ?? { name, endpoints: new Map(), address: undefined, resolvedNs: never };
+    this.#targets.set(name, target);
+    target.endpoints.set(endpoint, never);
+    this.#serve(target, endpoint, endpoint.now.ns);
+  }
+
+  /** @param names default: all. */
+  remove(endpoint: ReceiveChannelEndpoint, names: Iterable<string> = this.#targets.keys()): void {
+    for (const name of names) {
+      const endpoints = this.#targets.get(name)?.endpoints;
+      if (endpoints?.delete(endpoint) && endpoints.size === 0) {
+        this.#targets.delete(name);
+      }
+    }
+  }
+
+  /** @param address undefined if the name has none. Then the last one stays. */
+  onResolved(name: string, address: SocketAddress | undefined, nowNs: number): void {
+    const target = this.#targets.get(name);
+    if (target === undefined) {
+      return;
+    }
+    target.resolvedNs = nowNs;
+    if (address !== undefined && !(target.address && isSameSocketAddress(target.address, address))) {
+      target.address = address;
+      for (const endpoint of target.endpoints.keys()) {
+        target.endpoints.set(endpoint, nowNs);
+        endpoint.probePath(address);
+      }
+    }
+  }
+
+  onTimers(now: CycleTime): void {
+    if (this.#targets.size > 0 && now.ns >= this.#nextTickNs) {
+      this.#nextTickNs = now.ns + TICK_NS;
+      for (const target of this.#targets.values()) {
+        for (const endpoint of target.endpoints.keys()) {
+          this.#serve(target, endpoint, now.ns);
+        }
+      }
+    }
+  }
+
+  /** Probes get no answer, so nothing tells that a name has moved. It is looked up at intervals. */
+  #serve(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
+    const { name, address, endpoints } = target;
+    const haste = endpoint.dispatcher.isMissingStream ? HASTE : 1;
+    const isStale = (nowNs - target.resolvedNs) * haste >= DESTINATION_TIMEOUT_NS;
+    if (isStale && this.#outbox.offer({ kind: 'resolve-path', target: name, isRepeated: address !== undefined })) {
+      target.resolvedNs = Number.POSITIVE_INFINITY;
+    }
+    if (address !== undefined && (nowNs - (endpoints.get(endpoint) as number)) * haste >= PATH_PROBE_INTERVAL_NS) {
+      endpoints.set(endpoint, nowNs);
+      endpoint.probePath(address);
+    }
+  }
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The paths that receivers have opened to this driver. A publication with a `path-id` sends from the socket at which
+ * that id has arrived, to the address from which it came. So it passes each NAT and firewall that the receiver has
+ * passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
+ *
+ * @hot
+ */
+import { isGroupTagValid, STATUS_MESSAGE_GROUP_TAG_OFFSET, type StatusMessageFlyweight } from '@aeron/codecs/internal';
+import type { CycleTime, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import { PATH_PROBE_INTERVAL_NS, routeIdOf } from '../channels/udp-channel.ts';
+import { socketAddress } from '../security/link.ts';
+import { SecureSocket } from '../security/secure-socket.ts';
+
+/** A path changes to another route when two probes have not arrived on its own. */
+const SILENCE_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
+/** Anybody can open paths. One that is dropped for lack of room comes back with its next probe. */
+export const MAX_UNUSED_PATHS = 16_384;
+/** Each new path makes the table look at this many old ones, so that silent ones go faster than new ones come. */
+const SWEEP_COUNT = 2;
+
+/** The way to one receiver. `User` is the endpoint whose publications take it. */
+export class ReplyPath<User> {
+  readonly name: string;
+  /** The receiver's key. It is empty without keys. */
+  readonly keyName: string;
+  readonly idLow: number;
+  readonly idHigh: number;
+  user: User | undefined = undefined;
+  /** Undefined until the receiver has called. */
+  socket: DatagramSocket | undefined = undefined;
+  /** Undefined also after another receiver has got this address. */
+  address: SocketAddress | undefined = undefined;
+  /** Stands for the address that the receiver has called. It may know this driver by several. */
+  routeId = 0;
+  heardNs = Number.NEGATIVE_INFINITY;
+
+  constructor(name: string, keyName: string, id: bigint) {
+    this.name = name;
+    this.keyName = keyName;
+    this.idLow = Number(BigInt.asIntN(32, id));
+    this.idHigh = Number(BigInt.asIntN(32, id >> 32n));
+  }
+
+  /** Where to send. All keys share the socket, so it is undefined unless the receiver's own key is there now. */
+  get target(): SocketAddress | undefined {
+    const { socket, address } = this;
+    const isForeign = socket instanceof SecureSocket && address && socket.keyNameAt(address) !== this.keyName;
+    return isForeign ? undefined : address;
+  }
+
+  isNamedBy({ buffer, offset }: StatusMessageFlyweight): boolean {
+    const at = offset + STATUS_MESSAGE_GROUP_TAG_OFFSET;
+    return buffer.getInt32(at) === this.idLow && buffer.getInt32(at + 4) === this.idHigh;
+  }
+}
+
+export class ReplyPaths<User> {
+  readonly #now: CycleTime;
+  readonly #byName = new Map<string, ReplyPath<User>>();
+  /** By address and port. One socket of a receiver has one path. */
+  readonly #bySource = new Map<string, Map<number, ReplyPath<User>>>();
+  /** The one to look at next is first. */
+  readonly #unused = new Set<ReplyPath<User>>();
+
+  constructor(now: CycleTime) {
+    this.#now = now;
+  }
+
+  get size(): number {
+    return this.#byName.size;
+  }
+
+  /** The path for a new endpoint. The receiver may call before or afterwards. @cold */
+  take(keyName: string, id: bigint, user: User): ReplyPath<User> {
+    const path = this.#named(keyName, id);
+    path.user = user;
+    this.#unused.delete(path);
+    return path;
+  }
+
+  /** @cold */
+  release(path: ReplyPath<User>, user: User): void {
+    if (path.user === user) {
+      path.user = undefined;
+      this.#unused.add(path);
+    }
+  }
+
+  /** @cold */
+  onSocketClosed(socket: DatagramSocket): void {
+    for (const path of this.#byName.values()) {
+      if (path.socket === socket) {
+        this.#vacate(path);
+        path.socket = undefined;
+      }
+    }
+  }
+
+  /**
+   * A control frame has arrived at a socket that accepts paths.
+   *
+   * @param status the frame, if it is a status message.
+   * @returns the endpoint that the frame is for. A probe is for none.
+   */
+  route(socket: DatagramSocket, address: string, port: number, status?: StatusMessageFlyweight): User | undefined {
+    const keyName = socket instanceof SecureSocket ? (socket.sender?.name ?? '') : '';
+    const there = this.#bySource.get(address)?.get(port);
+    let path = there?.socket === socket && there.keyName === keyName ? there : undefined;
+    if (status === undefined || !status.hasGroupTag || !isGroupTagValid(status)) {
+      return path?.user;
+    }
+    const isProbe = status.sendSetupFlag && status.streamId === 0;
+    if (path === undefined || !path.isNamedBy(status)) {
+      path = this.#named(keyName, status.groupTag);
+      if (isProbe && !this.#prefers(path, socket, status.sessionId)) {
+        return undefined;
+      }
+      this.#move(path, socket, socketAddress(address, port));
+    }
+    path.heardNs = this.#now.ns;
+    if (isProbe) {
+      path.routeId = status.sessionId;
+    }
+    return isProbe ? undefined : path.user;
+  }
+
+  /**
+   * Whether a probe from another address moves the path. On the same route, a NAT has changed its mapping. A route to
+   * this socket's own address is better than one through a load balancer, but a stream stays on the one that works.
+   *
+   * @cold
+   */
+  #prefers(path: ReplyPath<User>, { localAddress }: DatagramSocket, routeId: number): boolean {
+    const isDirect = localAddress !== undefined && routeId === routeIdOf(localAddress);
+    return routeId === path.routeId || this.#isSilent(path) || (isDirect && path.user === undefined);
+  }
+
+  #isSilent({ address, heardNs }: ReplyPath<User>): boolean {
+    return address === undefined || this.#now.ns - heardNs > SILENCE_NS;
+  }
+
+  /** @cold */
+  #named(keyName: string, id: bigint): ReplyPath<User> {
+    const name = `${id} ${keyName}`;
+    let path = this.#byName.get(name);
+    if (path === undefined) {
+      this.#sweep();
+      path = new ReplyPath(name, keyName, id);
+      this.#byName.set(name, path);
+      this.#unused.add(path);
+    }
+    return path;
+  }
+
+  /** @cold */
+  #sweep(): void {
+    for (let i = 0; i < SWEEP_COUNT && this.#unused.size > 0; i++) {
+      const path = this.#unused.values().next().value as ReplyPath<User>;
+      const isDropped = this.#isSilent(path) || this.#unused.size >= MAX_UNUSED_PATHS;
+      this.#unused.delete(path);
+      if (isDropped) {
+        this.#vacate(path);
+        this.#byName.delete(path.name);
+      } else {
+        this.#unused.add(path);
+      }
+    }
+  }
+
+  /** @cold */
+  #move(path: ReplyPath<User>, socket: DatagramSocket, source: SocketAddress): void {
+    const { address, port } = source;
+    this.#vacate(path);
+    this.#vacate(this.#bySource.get(address)?.get(port));
+    this.#bySource.set(address, (this.#bySource.get(address) ?? new Map()).set(port, path));
+    path.socket = socket;
+    path.address = source;
+  }
+
+  /** @cold */
+  #vacate(path: ReplyPath<User> | undefined): void {
+    if (path?.address !== undefined) {
+      const { address, port } = path.address;
+      const ports = this.#bySource.get(address);
+      ports?.delete(port);
+      if (ports?.size === 0) {
+        this.#bySource.delete(address);
+      }
+      path.address = undefined;
+    }
+  }
+}
