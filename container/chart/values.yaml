@@ -19,7 +19,7 @@ keys:
   # Without keys, whoever reaches a member can read and change all that the cluster has.
   insecure: false
 
-# A member uses the five UDP ports above this one.
+# A member uses this UDP port and the five above it.
 port: 9000
 # /health, /ready and /metrics.
 healthPort: 9100

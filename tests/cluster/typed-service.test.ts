@@ -97,6 +97,20 @@ it('by default a member and a client have short terms, which carry the longest v
   expect(drivers.map((driver) => longestTermMib(driver, 'images'))).toEqual([4, 4]);
 });
 
+it('clients with equal settings share a driver until the last one closes', async () => {
+  const [self, directory] = [await freeAddress(), join(folder, 'shared')];
+  await using _member = await serve(counter, { self, directory, properties: propertiesOf(directory) });
+  const open = (properties = {}) => connect(counter, { peers: [self], connectTimeoutMs: LIMIT_MS, properties });
+  const [first, second, other] = await Promise.all([open(), open(), open({ 'aeron.term.buffer.length': '1m' })]);
+  const { aeronDirectory } = first.cluster.aeron;
+  expect([second, other].map(({ cluster }) => cluster.aeron.aeronDirectory === aeronDirectory)).toEqual([true, false]);
+  expect(first.cluster.config.settings.replyEndpoints).toBe(`0=${self}`);
+  await Promise.all([first.close(), first.close(), other.close()]);
+  expect(await second.add(undefined, { timeoutMs: LIMIT_MS })).toBe(0);
+  await second.close();
+  expect(existsSync(aeronDirectory)).toBe(false);
+});
+
 it('a single member that was killed ends its process rather than replay with a changed constant', async () => {
   const peers = [await freeAddress()];
   const first = start(peers, 0);

@@ -36,13 +36,13 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-const PORTS_PER_MEMBER = 5;
+const PORTS_PER_MEMBER = 6;
 
-/** For `serve`: an address with five free ports above it. */
+/** For `serve`: an address whose port is free, and the five above it too. */
 export async function freeAddress(): Promise<string> {
   const ports: number[] = [];
   while (ports.at(-1) !== (ports.at(-PORTS_PER_MEMBER) ?? Number.NaN) + PORTS_PER_MEMBER - 1) {
     ports.push(await freePort());
   }
-  return `localhost:${(ports.at(-1) as number) - PORTS_PER_MEMBER}`;
+  return `localhost:${ports.at(-PORTS_PER_MEMBER)}`;
 }

@@ -97,6 +97,7 @@ const NIGHTLY_STEPS = [
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
   ['topics-scale', 'npm run script -- tests/cluster/topics-scale/main.ts'],
   ['backup-speed', 'npm run script -- tests/cluster/backup-speed/main.ts'],
+  ['networks', 'npm run script -- tests/networks/main.ts'],
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],

@@ -8,7 +8,8 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "aeron.labels" . | nindent 6 }}
-  # Members answer clients at any address, so what they send is not limited. The probes of the kubelet always pass.
+  # Members call backups and Java clients at any address, so what they send is not limited.
+  # The probes of the kubelet always pass.
   policyTypes: [Ingress]
   ingress:
     # Members, standbys and backups also use ports that the system chooses.
@@ -20,7 +21,7 @@ spec:
         {{- range .Values.networkPolicy.replicas }}
         - {{ toJson . }}
         {{- end }}
-    - ports: [{ protocol: UDP, port: {{ add $port 2 }} }]
+    - ports: [{ protocol: UDP, port: {{ $port }} }, { protocol: UDP, port: {{ add $port 2 }} }]
       from:
         - podSelector: { matchLabels: { {{ .Release.Name }}-client: 'true' } }
         {{- range .Values.networkPolicy.clients }}

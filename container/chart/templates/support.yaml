@@ -9,6 +9,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "aeron.labels" . | nindent 4 }}
   ports:
+    - { name: reply, port: {{ .Values.port }}, protocol: UDP }
     - { name: ingress, port: {{ add .Values.port 2 }}, protocol: UDP }
     - { name: health, port: {{ .Values.healthPort }} }
 ---

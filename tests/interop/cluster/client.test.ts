@@ -61,6 +61,17 @@ describe('a ClusterClient of a cluster of the reference', () => {
     await sent;
   });
 
+  it('is called back if it has reply endpoints, which neither the driver nor the member knows', async () => {
+    const errors: Error[] = [];
+    await using client = await ClusterClient.connect({
+      aeronDirectoryName: nodes.directory(0, 'driver'),
+      ingressEndpoints: nodes.ingressEndpoints,
+      replyEndpoints: '0=localhost:9',
+      errorHandler: (error) => errors.push(error),
+    });
+    expect([await ask(client, 'path'), errors]).toEqual([expect.stringMatching(/:path$/), []]);
+  });
+
   it('says why it may not ask for a snapshot', async () => {
     await using client = await connect();
     await expect(client.requestSnapshot(TIMEOUT)).rejects.toMatchObject({

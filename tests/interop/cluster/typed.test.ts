@@ -11,7 +11,13 @@ const SOURCE = join(__dirname, '..', '..', '..', 'samples', 'src', 'ledger', 'le
 it('a typed service runs under a Java module, where queries go through the log, and goes on under ours', async () => {
   await using nodes = await startMixedNodes(['reference module, our service'], { service: SOURCE });
   const node = 0;
-  const open = () => connect(v2, { ingressEndpoints: nodes.ingressEndpoints, connectTimeoutMs: 120_000 });
+  // As with `peers`, the client opens a path. No member takes it here.
+  const open = () =>
+    connect(v2, {
+      ingressEndpoints: nodes.ingressEndpoints,
+      replyEndpoints: '0=localhost:9',
+      connectTimeoutMs: 120_000,
+    });
   const pay = { from: 'ann', to: 'bob', amount: 100n };
   const position = (): number => nodes.status(node)?.commitPosition ?? 0;
   await untilLevel(nodes);

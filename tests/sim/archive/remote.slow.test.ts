@@ -6,7 +6,7 @@
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';
-import { type SimulatedPlatform, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedRouter, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 
@@ -119,6 +119,21 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
     await expect(stage.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
       "can't receive over IPC",
     );
+  });
+
+  it('a client behind NAT records and reads if it has a response channel', async () => {
+    const { world, stage, shop, client: direct, read, publish } = await open({ hasKeys });
+    await stage.settle(direct.close());
+    world.network.routers.push(new SimulatedRouter({ inside: [world.host('shop')], address: '198.51.100.1' }));
+    await expect(shop.connect()).rejects.toThrow('AWAIT_CONNECT_RESPONSE');
+    const controlResponseChannel = 'aeron:udp?control-mode=response|control=vault:8020';
+    const client = await shop.connect('vault', { controlResponseChannel });
+    const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+    await publish(client, recorded, 'a');
+    expect(await stage.settle(read(client.replay(0), 1))).toEqual(['a']);
+    const reading = read(client.consume(0, { name: 'db' }), 2);
+    await publish(client, recorded, 'b');
+    expect(await stage.settle(reading)).toEqual(['a', 'b']);
   });
 
   it.each(['stop', 'kill'] as const)(

@@ -102,6 +102,7 @@ export class AeronCluster {
   readonly #newLeaderTimeoutNs: number;
   readonly #siblings: Siblings;
   readonly #known: KnownCluster;
+  readonly #paths: OpenedSession['paths'];
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
@@ -122,6 +123,7 @@ export class AeronCluster {
     this.#correlationId = session.correlationId;
     this.#listener = listener;
     this.#known = session.known;
+    this.#paths = session.paths;
     this.#siblings = siblingsOf(aeron, config);
     this.#egress = new EgressStream(
       session.subscription,
@@ -435,12 +437,14 @@ export class AeronCluster {
       return;
     }
     const { clock } = this.config.platform;
-    const endpoint = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
+    const announced = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
+    const endpoint = this.#known.ingressOf(announced, image.sourceIdentity);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
     this.#siblings.contactedNs = clock.nanoTime();
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
     this.#known.learnMembers(leader.ingressEndpoints);
+    this.#paths.update();
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
     this.#ingress = new MemberIngress(

@@ -19,8 +19,9 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
-import { loopbackAdvice } from './cluster-channels.ts';
+import { egressAdvice } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
+import { EgressPaths, newEgressChannel } from './egress-paths.ts';
 import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
 import { type ConnectedMember, IngressMembers } from './ingress-members.ts';
 import { KnownCluster } from './known-cluster.ts';
@@ -50,6 +51,8 @@ export interface OpenedSession {
   readonly ingress: MemberIngress;
   /** @internal */
   readonly known: KnownCluster;
+  /** @internal */
+  readonly paths: EgressPaths;
   /** -1 if the cluster's version does not send it. */
   readonly leaderHeartbeatTimeoutNs: number;
 }
@@ -167,8 +170,10 @@ export class AsyncConnect {
     const subscription = yield* this.#subscribe();
     const responseChannel = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
     const answers = new AnswerReader(subscription);
+    const paths = new EgressPaths(subscription, this.#known);
     let answer: Answer | undefined;
     for (;;) {
+      paths.update();
       const namedHistory = this.#known.requiredHistoryId !== undefined;
       answer = answer?.challenge
         ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
@@ -197,8 +202,9 @@ export class AsyncConnect {
       switch (event.code) {
         case 'OK':
           this.#members.close(member.ingress);
-          known.onOpened(event.detail);
-          return { ...event, subscription, image, ingress: member.ingress, known, leaderHeartbeatTimeoutNs };
+          known.onOpened(event.detail, member.ingress.endpoint);
+          paths.update();
+          return { ...event, subscription, image, ingress: member.ingress, known, paths, leaderHeartbeatTimeoutNs };
         case 'REDIRECT':
           this.#reach('REDIRECT');
           this.#members.redirect(event.detail, event.leaderMemberId);
@@ -221,7 +227,7 @@ export class AsyncConnect {
 
   *#subscribe(): Task<Subscription, ConnectStep> {
     const { clock } = this.#config.platform;
-    const egress = withSecurity(this.#aeron, this.#config.channels.egress, 'replies');
+    const egress = withSecurity(this.#aeron, newEgressChannel(this.#config), 'replies');
     const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_HANDLERS);
     this.#cancelSubscription.push(() => pending.cancel());
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
@@ -295,7 +301,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const facts =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}${this.#known.strangersText}`;
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${egressAdvice(channels)}${this.#known.strangersText}`;
     const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
     if (this.onTimeout === undefined) {
       throw error;

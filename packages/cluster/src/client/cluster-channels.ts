@@ -19,6 +19,8 @@ export interface ClusterChannels {
   readonly egressStreamId: number;
   /** Undefined if `ingress` reaches the cluster as it is. */
   readonly endpoints: IngressEndpoints | undefined;
+  /** By the ingress endpoint of their member. Empty if the client opens no paths. */
+  readonly replyEndpoints: ReadonlyMap<string, string>;
 }
 
 /**
@@ -41,9 +43,27 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   const targets = endpoints === undefined ? [ingress.get('endpoint', '')] : [...endpoints.values()];
   const egress = egressChannel(settings.egressChannel, ingress, targets);
   const hasOwnPort = ChannelUri.parse(egress).get('endpoint')?.endsWith(':0') === true;
+  const replyEndpoints = replyEndpointsOf(settings, endpoints);
+  if (replyEndpoints.size > 0 && !hasOwnPort) {
+    throw new ConfigurationError(`replyEndpoints need a UDP egress channel with port 0: egressChannel=${egress}`);
+  }
+  // A client with paths listens on all interfaces, and a member may call its private address in another network.
+  const isAlone = hasOwnPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would hold up the answers to all. Applications use low ids.
-  const { egressStreamId = hasOwnPort ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
-  return { ingress: ingressChannel, egress, egressStreamId, endpoints };
+  const { egressStreamId = isAlone ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
+  return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
+}
+
+function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEndpoints): Map<string, string> {
+  const pairs = Array.from(parseEndpoints(settings.replyEndpoints ?? ''), ([memberId, reply]) => {
+    const ingress = endpoints?.get(memberId);
+    if (ingress === undefined) {
+      const facts = `memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
+      throw new ConfigurationError(`replyEndpoints has a member that ingressEndpoints lacks: ${facts}`);
+    }
+    return [ingress, reply] as const;
+  });
+  return new Map(pairs);
 }
 
 function egressChannel(given: string | undefined, ingress: ChannelUri, targets: readonly string[]): string {
@@ -65,7 +85,10 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
  * Advice for a client that gets no answer. A loopback address is not rejected at once, because a member's name may
  * resolve to this machine.
  */
-export function loopbackAdvice({ egress, endpoints }: ClusterChannels): string {
+export function egressAdvice({ egress, endpoints, replyEndpoints }: ClusterChannels): string {
+  if (replyEndpoints.size > 0) {
+    return `; behind NAT or a firewall, UDP must also pass to replyEndpoints=${[...replyEndpoints.values()]}`;
+  }
   const hasRemoteMember = [...(endpoints?.values() ?? [])].some((endpoint) => !LOCAL_ENDPOINT.test(endpoint));
   return hasRemoteMember && LOCAL_ENDPOINT.test(ChannelUri.parse(egress).get('endpoint', ''))
     ? '; egressChannel is a loopback address, which members on other machines cannot reach'

@@ -44,10 +44,17 @@ export const clusterClientSettings = settingsTable(
         'Channel on which the cluster sends to this client. Unset: IPC for a cluster that is reached over IPC, and a free port of localhost ' +
         'for members on localhost. For any other cluster, set an address at which the members can reach this client.',
     }),
+    replyEndpoints: text({
+      property: 'aeron.cluster.reply.endpoints',
+      check: endpointsProblem,
+      doc:
+        'The reply endpoints of the members, with the ids of `ingressEndpoints`. The client opens a path to each, so answers pass NAT and firewalls. ' +
+        'A member without such a path calls `egressChannel`. `connect` takes them from `peers`, unless `egressChannel` is set.',
+    }),
     egressStreamId: integer({
       property: 'aeron.cluster.egress.stream.id',
       doc:
-        'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own, and otherwise a random id. ' +
+        'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own and no `replyEndpoints`, and otherwise a random id. ' +
         'Clients that share a channel and a stream id all wait for the slowest of them.',
     }),
     readsStandby: boolean({

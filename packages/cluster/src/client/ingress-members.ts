@@ -11,6 +11,8 @@ import { MemberIngress } from './member-ingress.ts';
 
 /** Followers keep redirecting to a dead leader until its heartbeat times out. */
 const REDIRECT_TIMEOUT_NS = 2e9;
+/** How long the given members may take to connect before the client tries an address that was only announced. */
+const GIVEN_FIRST_NS = 250e6;
 /**
  * A member may refuse a stream for good once that has timed out. So one that does not connect is replaced after this
  * time.
@@ -38,6 +40,13 @@ export class IngressMembers {
   /** The member that a follower has named. No other one is asked until `#redirectEndNs`. */
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
+  /**
+   * The leader's address, if the client was not given that. Behind published ports it leads nowhere, or to another
+   * cluster. So the given members are asked first, because one of them may be the leader by another name.
+   */
+  #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
+  /** The members that were asked since the client last followed a redirect. */
+  readonly #asked = new Set<Candidate>();
   /** The members that get a publication only if the likely leader fails. */
   #spareEndpoints: string[] = [];
 
@@ -59,7 +68,7 @@ export class IngressMembers {
     const times = this.#candidates.map(({ ingress, renewAtNs }) =>
       Math.min(ingress.nextPollNs, renewAtNs === AT_ONCE ? Number.POSITIVE_INFINITY : renewAtNs),
     );
-    return Math.min(this.#redirectEndNs, ...times);
+    return Math.min(this.#announced?.untilNs ?? this.#redirectEndNs, ...times);
   }
 
   /**
@@ -76,11 +85,12 @@ export class IngressMembers {
       }
     }
     const connected = this.#candidates.filter((candidate) => this.#poll(candidate, nowNs));
-    const chosen = connected.find((candidate) => candidate === (this.#leader ?? candidate));
+    const chosen = this.#choose(connected, nowNs);
     const publication = chosen?.ingress.poll();
     if (chosen === undefined || publication === undefined) {
       return undefined;
     }
+    this.#asked.add(chosen);
     this.#endRedirect();
     this.#candidates = [...this.#candidates.filter((candidate) => candidate !== chosen), chosen];
     return { ingress: chosen.ingress, publication };
@@ -101,6 +111,12 @@ export class IngressMembers {
   redirect(list: string, leaderMemberId: number): void {
     const all = parseEndpoints(list);
     const endpoint = all.get(leaderMemberId);
+    const given = this.#config.channels.replyEndpoints;
+    if (endpoint !== undefined && given.size > 0 && !given.has(endpoint)) {
+      this.#endRedirect();
+      this.#announced = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + GIVEN_FIRST_NS };
+      return;
+    }
     if (endpoint !== undefined) {
       this.#prefer(endpoint);
       return;
@@ -127,6 +143,19 @@ export class IngressMembers {
     return texts.join(', ');
   }
 
+  #choose(connected: readonly Candidate[], nowNs: number): Candidate | undefined {
+    if (this.#announced !== undefined) {
+      const given = this.#config.channels.replyEndpoints;
+      const isLeft = (each: Candidate): boolean => given.has(each.ingress.endpoint ?? '') && !this.#asked.has(each);
+      const next = connected.find(isLeft);
+      if (next !== undefined || (nowNs < this.#announced.untilNs && this.#candidates.some(isLeft))) {
+        return next;
+      }
+      this.#prefer(this.#announced.endpoint);
+    }
+    return connected.find((candidate) => candidate === (this.#leader ?? candidate));
+  }
+
   /** @returns whether the member takes messages. */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
@@ -141,6 +170,8 @@ export class IngressMembers {
   }
 
   #prefer(endpoint: string): void {
+    this.#announced = undefined;
+    this.#asked.clear();
     this.#leader = this.#include(endpoint);
     this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
   }

@@ -9,6 +9,8 @@ import { parseEndpoints } from './ingress-endpoints.ts';
 
 /** A cluster answers again within this time, also after a blackout, when its members wait 10 s for their mark files. */
 const SILENCE_BEFORE_CHANGE_NS = 20e9;
+/** The address of a member is its reply endpoint, and its ingress has the port that is this much higher. */
+const INGRESS_PORT_OFFSET = 2;
 
 export class KnownCluster {
   /** That of the last session. Undefined before the first one, and for a cluster with Java members. */
@@ -38,6 +40,30 @@ export class KnownCluster {
     }
     const all = new Set([...this.#learnt, ...channels.endpoints.values()]);
     return { ...this.#config, channels: { ...channels, endpoints: new Map([...all].entries()) } };
+  }
+
+  /** The reply endpoints of all known members, by their ingress endpoints. Empty if the client opens no paths. */
+  get replyEndpoints(): ReadonlyMap<string, string> {
+    const given = this.#config.channels.replyEndpoints;
+    const learnt = given.size === 0 || this.#config.settings.readsStandby ? [] : this.#learnt;
+    const others = learnt.filter((ingress) => !given.has(ingress));
+    return new Map([
+      ...given,
+      ...others.map((each) => [each, withPort(each, portOf(each) - INGRESS_PORT_OFFSET)] as const),
+    ]);
+  }
+
+  /**
+   * Where to send to a new leader. The address that it announces may be useless here, but its stream comes from the
+   * address at which this client has reached its reply endpoint.
+   *
+   * @param source of the leader's stream. It has an unknown port if the leader has called the egress endpoint.
+   */
+  ingressOf(announced: string | undefined, source: string): string | undefined {
+    const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
+    const exact = members.find(([, reply]) => reply === source);
+    // Only the media driver knows the addresses of names.
+    return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
   /** The history that the next session must have. Undefined once the client has given up on its own. */
@@ -81,13 +107,16 @@ export class KnownCluster {
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;
   }
 
-  /** A leader has opened a session. */
-  onOpened(introduction: string): void {
+  /** A leader has opened a session. @param endpoint at which the client has reached it. */
+  onOpened(introduction: string, endpoint = ''): void {
     this.historyId = historyIdOf(introduction) ?? this.historyId;
     this.maxMessageLength = maxMessageLengthOf(introduction);
     this.#strangers.clear();
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;
     this.learnMembers(introduction);
+    if (this.#learnt.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
+      this.#learnt = []; // the only member's own address adds nothing, and may be useless here
+    }
   }
 
   /** A leader of the reference names no members when it opens a session. Then the last ones stay. */
@@ -95,4 +124,12 @@ export class KnownCluster {
     const endpoints = [...parseEndpoints(introduction).values()];
     this.#learnt = endpoints.length > 0 ? endpoints : this.#learnt;
   }
+}
+
+function portOf(endpoint: string): number {
+  return Number(endpoint.slice(endpoint.lastIndexOf(':') + 1));
+}
+
+function withPort(endpoint: string, port: number): string {
+  return endpoint.replace(/\d+$/, String(port));
 }

@@ -53,6 +53,13 @@ export const channelSettings = settingsTable(
       property: 'aeron.cluster.egress.channel',
       doc: 'Parameters that override those of the response channels of clients, such as the interface to send from.',
     }),
+    replyEndpoint: text({
+      property: 'aeron.cluster.reply.endpoint',
+      check: (endpoint) => (/^([^|,\s]+:[1-9]\d*)?$/.test(endpoint) ? undefined : 'expected host:port'),
+      doc:
+        'The `host:port` from which this member answers clients that have `replyEndpoints`, also behind NAT. It needs our media driver. ' +
+        'A typed service uses the address of the member. Unset or empty: the member calls each client at its egress endpoint.',
+    }),
     consensusChannel: text({
       property: 'aeron.cluster.consensus.channel',
       default: 'aeron:udp?term-length=64k',

@@ -86,7 +86,7 @@ export function memberWith({ id, endpoints }: { readonly id: number; readonly en
 }
 
 /**
- * @param address `host:port`, for a member that uses the five ports above that one, or all of its endpoints.
+ * @param address `host:port`, for a member whose endpoints are the five ports above that one, or all of its endpoints.
  * @throws ConfigurationError.
  */
 export function memberAt(id: number, address: string): ClusterMember {

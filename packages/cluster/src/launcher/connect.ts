@@ -3,10 +3,9 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
-import { MediaDriver } from '@aeron/driver';
+import type { MediaDriver } from '@aeron/driver';
 import {
   connect as connectByUrl,
   type OutageOptions,
@@ -18,14 +17,14 @@ import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-cli
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/open-client.ts';
-import { typedTermDefaults } from './node-defaults.ts';
-import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
-import { socketDefaults } from './socket-defaults.ts';
+import { leaseDriver } from './client-drivers.ts';
+import { DEFAULT_ADDRESS, membersOf, replyEndpointsOf } from './port-plan.ts';
 
 /** `connect` has defaults of its own for these. The environment and `properties` win over them. */
 const addressSettings = settingsTable({
   ingressEndpoints: clusterClientSettings.rows.ingressEndpoints,
   egressChannel: clusterClientSettings.rows.egressChannel,
+  replyEndpoints: clusterClientSettings.rows.replyEndpoints,
 });
 
 /** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
@@ -41,7 +40,8 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby
   OutageOptions &
   KeyFileOptions & {
     /**
-     * The addresses of some or all members, as given to `serve`. The client learns the others. Default:
+     * The addresses of some or all members, as given to `serve`. The client learns the others. If their ports are
+     * published at other addresses, list those of all members. Default:
      * `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
      */
     readonly peers?: readonly string[] | undefined;
@@ -73,7 +73,8 @@ export function connect<S extends Shape>(
   options: StandbyConnectOptions,
 ): Promise<StandbyClient<S>>;
 /**
- * Connects to a typed service. It launches a media driver of its own, unless `aeron` or `aeronDirectoryName` is given.
+ * Connects to a typed service. Unless `aeron` or `aeronDirectoryName` is given, it launches a media driver, which all
+ * clients with the same keys and settings share.
  *
  *     await using client = await connect(ledger, { peers: ['a:9000', 'b:9000', 'c:9000'] });
  *
@@ -107,13 +108,14 @@ async function connectByUdp(
   const { aeron, aeronDirectoryName, properties } = given;
   const { environment } = (given.platform ?? nodePlatform()).host;
   const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
-  const ingressEndpoints =
-    given.ingressEndpoints ??
-    (peers === undefined ? set.ingressEndpoints : undefined) ??
-    formatIngressEndpoints(membersOf(peers ?? [DEFAULT_ADDRESS]));
+  const ownIngress = given.ingressEndpoints ?? (peers === undefined ? set.ingressEndpoints : undefined);
+  const ownEgress = given.egressChannel ?? set.egressChannel;
+  const ingressEndpoints = ownIngress ?? formatIngressEndpoints(membersOf(peers ?? [DEFAULT_ADDRESS]));
+  const replyEndpoints =
+    given.replyEndpoints ??
+    ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(peers ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
-  const egressChannel =
-    given.egressChannel ?? set.egressChannel ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
+  const egressChannel = ownEgress ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
@@ -121,11 +123,13 @@ async function connectByUdp(
       `this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
     );
   }
-  const driver = needsDriver ? await launchDriver(rest) : undefined;
+  const lease = needsDriver ? await leaseDriver(rest) : undefined;
+  const driver = lease?.driver;
   const clientOptions = {
     ...given,
     ingressEndpoints,
     egressChannel,
+    replyEndpoints,
     readsStandby: standby !== undefined,
     ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
   };
@@ -139,7 +143,7 @@ async function connectByUdp(
     signal,
     batchLength: BATCH_LENGTH,
     outages: { onConnectionChange },
-    onClose: () => driver?.close(),
+    onClose: () => lease?.release(),
   });
 }
 
@@ -154,36 +158,6 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
       : `Also check that their peers file lists the key ${config.securityKeyFile}`;
   const text = `no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
   return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
-}
-
-/** The members log the keys that they accept. In the output of a client, those lines would only be noise. */
-function printNotice(stream: 'stdout' | 'stderr', text: string): void {
-  if (!text.startsWith('key accepted')) {
-    console[stream === 'stdout' ? 'log' : 'error'](text);
-  }
-}
-
-async function launchDriver(options: ConnectOptions) {
-  const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
-  const platform = nodePlatform();
-  const { host, files } = platform;
-  const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
-  // Not the directory that AERON_DIR names: another driver may use that.
-  const aeronDirectoryName = randomAeronDirectory(host);
-  const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
-  return MediaDriver.launch({
-    aeronDirectoryName,
-    notice: printNotice,
-    ...(securityKeyFile !== undefined && { securityKeyFile }),
-    ...(securityPeersFile !== undefined && { securityPeersFile }),
-    properties: {
-      'aeron.dir.delete.on.shutdown': 'true',
-      'aeron.term.buffer.length': termLength,
-      ...sockets,
-      ...properties,
-    },
-    ...(errorHandler && { errorHandler }),
-  });
 }
 
 /** The address from which this machine reaches the members. A connected socket tells that without sending anything. */

@@ -21,8 +21,18 @@ export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PO
 
 export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 
+/** Whether a peer is `host:port`, which is then its reply endpoint. Otherwise it is a list of endpoints. */
+export function isAddress(peer: string): boolean {
+  return !String(peer).includes(',');
+}
+
+/** The setting `replyEndpoints` for a client of these peers. Undefined if none has one. */
+export function replyEndpointsOf(peers: readonly string[]): string | undefined {
+  return peers.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
+}
+
 /**
- * @param peers `host:port` of each member, by its id. It uses the five ports above that one.
+ * @param peers `host:port` of each member, by its id. It uses that port and the five above it.
  * @throws ConfigurationError.
  */
 export function membersOf(peers: readonly string[]): ClusterMember[] {
@@ -30,9 +40,11 @@ export function membersOf(peers: readonly string[]): ClusterMember[] {
     throw new ConfigurationError(`peers must be an array with the address of each member: peers=${peers}`);
   }
   const members = peers.map((peer, id) => memberAt(id, String(peer)));
-  const endpoints = members.flatMap(boundEndpoints);
+  const endpoints = [...members.flatMap(boundEndpoints), ...peers.filter(isAddress)];
   if (new Set(endpoints).size < endpoints.length) {
-    throw new ConfigurationError(`each member needs the ${PORT_COUNT} ports above its own: peers=${peers.join()}`);
+    throw new ConfigurationError(
+      `each member needs its own port and the ${PORT_COUNT} ports above it: peers=${peers.join()}`,
+    );
   }
   return members;
 }

@@ -26,13 +26,14 @@ import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults, withNodeDefault
 import { answerNodeProbes } from './node-health.ts';
 import { nodeSettings } from './node-settings.ts';
 import { startNodeThread } from './node-thread.ts';
-import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
+import { DEFAULT_ADDRESS, isAddress, membersOf } from './port-plan.ts';
 import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
 import { limitHeapGrowth } from './v8-options.ts';
 
 const DEFAULTS = {
   ...SNAPSHOT_DEFAULTS,
   'aeron.dir.delete.on.shutdown': 'true',
+  'aeron.security.published.to.clients': 'true',
 } as const;
 
 /** The environment has priority over properties, but must not replace what the options say. */
@@ -60,7 +61,7 @@ export function servedMemberSettings(): SettingsTable[] {
 export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   /** Holds log and snapshots, in the folders `cluster` and `archive`. Each member needs its own. */
   readonly directory: string;
-  /** `host:port` of this member; default `localhost:9000`. It uses the five UDP ports above that port. */
+  /** `host:port` of this member; default `localhost:9000`. It uses that UDP port and the five above it. */
   readonly self?: string | undefined;
   /**
    * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this
@@ -217,6 +218,7 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
     properties: {
       ...DEFAULTS,
       ...typedTermDefaults(files.totalSpace(aeronDirectoryName)),
+      ...(isAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
       'aeron.dir': aeronDirectoryName,
       'aeron.archive.dir': resolve(root, 'archive'),
       'aeron.cluster.dir': resolve(root, 'cluster'),

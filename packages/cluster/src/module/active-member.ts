@@ -477,6 +477,7 @@ class Housekeeping {
       clients.pollSessions(nowNs);
     }
     clients.reviewCallers(nowNs);
+    clients.replyPort?.poll(nowNs);
     const { readers } = clients;
     if (readers.isServing || readers.isBusy) {
       readers.poll(nowNs);

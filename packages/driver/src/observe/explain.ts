@@ -186,7 +186,8 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
       };
     }
   }
-  if (publication !== undefined && publication.unconnectedMs >= LASTING_MS) {
+  const onlyHoldsSocket = source.channel.includes('accepts-paths=true');
+  if (publication !== undefined && publication.unconnectedMs >= LASTING_MS && !onlyHoldsSocket) {
     yield {
       code: 'NOT_CONNECTED',
       severity: 'notice',

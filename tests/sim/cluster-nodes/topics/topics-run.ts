@@ -14,6 +14,7 @@ import { TopicWorkload } from '../../../support/topics/workload.ts';
 import { Gateways } from '../../gateway/gateways.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
+import { buildNetwork, NETWORK_KINDS, openReplyPorts } from '../client-networks.ts';
 import { FAULT_KINDS, type FaultKind } from '../swarm/faults.ts';
 import { RETENTION } from '../swarm/plan.ts';
 import { type TopicsPlan, TopicsScript } from './topics-script.ts';
@@ -55,6 +56,7 @@ export function chooseTopicsPlan(seed: number): TopicsPlan {
         'aeron.cluster.election.timeout': '500ms',
       }),
     },
+    network: random.pick([undefined, ...NETWORK_KINDS]),
   };
 }
 
@@ -87,6 +89,7 @@ export class TopicsRun implements SimulatedRun {
       },
       log: (line: string): void => void this.trace.push(line),
       memory,
+      prepare: plan.network && openReplyPorts,
       allowsNodeFailures: true,
       allowsServiceErrors: false,
     };
@@ -98,13 +101,15 @@ export class TopicsRun implements SimulatedRun {
       const gateways = new Gateways(cluster, plan.hasGateways ? 2 : 0);
       const platformOf = (client: WorkloadClient) =>
         gateways.platforms.get(client) ?? ((client as TopicClient).cluster.config.platform as SimulatedPlatform);
+      const reach = plan.network && buildNetwork(cluster, plan.network);
       const dependencies = {
         random: cluster.random,
         nowMs: () => clock.epochMs(),
         sleep: (durationMs: number) => cluster.advance(Math.max(1, durationMs)),
         note: (text: string) => cluster.note(text),
-        connect: () => (plan.hasGateways ? gateways.connect(topicService) : connect()),
-        connectStandby: standby && (() => connectStandby(standby)),
+        connect: () =>
+          plan.hasGateways ? gateways.connect(topicService) : connect(reach?.(cluster.nodes.slice(0, plan.nodes))),
+        connectStandby: standby && (() => connectStandby(standby, reach?.([standby]))),
         crash: (client: WorkloadClient) => gateways.crash(platformOf(client)),
         block: (client: WorkloadClient) => platformOf(client).block(),
       };

@@ -6,6 +6,7 @@ import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Moment } from '../../../support/topics/history.ts';
 import type { TopicWorkload, WorkloadPlan } from '../../../support/topics/workload.ts';
 import { BACKUP, VAULT } from '../backup/backup-stage.ts';
+import type { NetworkKind } from '../client-networks.ts';
 import { type Cluster, Machine, runTool } from '../operator/machine.ts';
 import { FAULTS, type Fault, type FaultKind, skewed } from '../swarm/faults.ts';
 import { Supervisor } from '../swarm/supervisor.ts';
@@ -28,6 +29,8 @@ export interface TopicsPlan extends WorkloadPlan {
   readonly hasStandby: boolean;
   /** Whether the programs are thin clients, whose gateways and connections fail too. */
   readonly hasGateways?: boolean;
+  /** What lies between clients and members. Default: nothing, and the members call the clients. */
+  readonly network?: NetworkKind | undefined;
   readonly stepMs: number;
   readonly syncMs: number;
   readonly roundCount: number;
@@ -112,6 +115,11 @@ export class TopicsScript {
       while (this.strikeGateways !== undefined && random.chance(0.5)) {
         this.count(this.strikeGateways());
         await cluster.advance(skewed(random, 3000));
+      }
+      for (const router of cluster.world.network.routers.filter(() => random.chance(0.5))) {
+        cluster.note('a router forgets its flows');
+        this.count('router');
+        router.restart();
       }
     }
     await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));

@@ -13,6 +13,7 @@ import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';
 import { RelayedClients } from './relayed-clients.ts';
+import { ReplyPort } from './reply-port.ts';
 
 interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
@@ -24,6 +25,7 @@ export class ClientSide {
   readonly connecting: ConnectingClients;
   readonly readers: Readers;
   readonly admission: Admission;
+  readonly replyPort: ReplyPort | undefined;
   readonly #isOpen: (clusterSessionId: number) => boolean;
   readonly #open: OpenClients;
   readonly #requests: ClientRequests;
@@ -48,6 +50,8 @@ export class ClientSide {
       changes,
     };
     this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
+    const { replyEndpoint } = shared.config;
+    this.replyPort = replyEndpoint ? new ReplyPort(shared, replyEndpoint) : undefined;
     this.ingress = new Ingress(dependencies, this.#requests);
     this.#open.imageOf = (imageId) => this.ingress.imageOf(imageId);
   }
@@ -116,5 +120,6 @@ export class ClientSide {
   close(): void {
     this.readers.close();
     this.leaveTerm();
+    this.replyPort?.close();
   }
 }

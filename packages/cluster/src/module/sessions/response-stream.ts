@@ -35,12 +35,12 @@ type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonl
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
  * port or a socket of the member.
  */
-const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias'];
+const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
 /**
  * Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold
  * memory.
  */
-const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER];
+const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 
 const writer = new MessageWriter();

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The paths by which the members reach one egress subscription. Its media driver keeps one open to the reply endpoint
+ * of each member, so a new leader has its path before it is elected. See ADR 276.
+ */
+import { RegistrationError, type Subscription } from '@aeron/client';
+import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
+import { toError } from '@aeron/core/internal';
+import { newSessionSecret } from '../state/session-owner.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import type { KnownCluster } from './known-cluster.ts';
+
+/** The egress channel for one subscription. Its path id is random, because without keys nothing else protects it. */
+export function newEgressChannel({ channels, platform }: ClusterClientConfig): string {
+  if (channels.replyEndpoints.size === 0) {
+    return channels.egress;
+  }
+  const uri = ChannelUri.parse(channels.egress);
+  uri.put('path-id', String(newSessionSecret(platform.host)));
+  return uri.toString();
+}
+
+export class EgressPaths {
+  readonly #subscription: Subscription;
+  readonly #known: KnownCluster;
+  #targets: ReadonlySet<string> = new Set();
+
+  constructor(subscription: Subscription, known: KnownCluster) {
+    this.#subscription = subscription;
+    this.#known = known;
+  }
+
+  /** Call it when the client may have learnt of other members. */
+  update(): void {
+    const before = this.#targets;
+    this.#targets = new Set(this.#known.replyEndpoints.values());
+    for (const target of new Set([...before, ...this.#targets])) {
+      const channel = `aeron:udp?path-to=${target}`;
+      if (!before.has(target)) {
+        this.#subscription.addDestination(channel).catch(this.#onError);
+      } else if (!this.#targets.has(target)) {
+        this.#subscription.removeDestination(channel).catch(this.#onError);
+      }
+    }
+  }
+
+  /** A media driver of the reference refuses these destinations. The members then call the egress endpoint. */
+  readonly #onError = (error: unknown): void => {
+    const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
+    if (!isUnsupported && !this.#subscription.isClosed) {
+      this.#known.config.errorHandler(toError(error));
+    }
+  };
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the reply endpoint of a member open, in every role and during elections. Clients open their paths to it, and
+ * the media driver sends their egress along these. See ADR 276.
+ */
+import type { Publication } from '@aeron/client';
+import { addPublication, type PendingResource } from '@aeron/client/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, toError } from '@aeron/core/internal';
+import { withSecurity } from '../../protocol/client-security.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+
+const RETRY_DELAY_NS = 5e9;
+/** The publication only holds the socket, and sends nothing. */
+const HOLDER = 'aeron:udp?accepts-paths=true|control-mode=response|response-correlation-id=prototype|alias=reply-port';
+const STREAM_ID = 102;
+/** These parameters of `egressChannel` concern the socket. */
+const SOCKET_PARAMETERS = ['security', 'so-sndbuf', 'so-rcvbuf'];
+
+export class ReplyPort {
+  readonly #dependencies: ModuleDependencies;
+  readonly #endpoint: string;
+  #pending: PendingResource<Publication> | undefined;
+  #pollAtNs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: ModuleDependencies, endpoint: string) {
+    this.#dependencies = dependencies;
+    this.#endpoint = endpoint;
+    this.#pending = this.#add();
+  }
+
+  poll(nowNs: number): void {
+    if (nowNs < this.#pollAtNs) {
+      return;
+    }
+    try {
+      this.#pending ??= this.#add();
+      if (this.#pending.poll(nowNs) !== undefined) {
+        this.#pollAtNs = Number.POSITIVE_INFINITY;
+      }
+    } catch (cause) {
+      this.#pending = undefined;
+      this.#pollAtNs = nowNs + RETRY_DELAY_NS;
+      const problem = 'clients behind NAT or a firewall get no answers until the reply endpoint can be opened';
+      const text = `${problem}: replyEndpoint=${this.#endpoint}: ${toError(cause).message}`;
+      this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+    }
+  }
+
+  close(): void {
+    this.#pending?.cancel();
+    this.#pending = undefined;
+    this.#pollAtNs = Number.POSITIVE_INFINITY;
+  }
+
+  #add(): PendingResource<Publication> {
+    const { aeron, config } = this.#dependencies;
+    const uri = ChannelUri.parse(HOLDER);
+    uri.put('control', this.#endpoint);
+    ChannelUri.parse(config.egressChannel ?? 'aeron:udp').forEachParameter((key, value) => {
+      if (SOCKET_PARAMETERS.includes(key)) {
+        uri.put(key, value);
+      }
+    });
+    return addPublication(aeron, withSecurity(aeron, uri.toString(), 'clients'), STREAM_ID);
+  }
+}

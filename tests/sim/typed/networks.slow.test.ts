@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Clients behind NAT and firewalls, and members behind published ports. See ADR 276. */
+import type { ClusterConnectOptions } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
+import { type ClientOf, defineService } from '@aeron/cluster/typed';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import * as v from 'valibot';
+import { buildNetwork, FRONT, type NetworkKind, openReplyPorts, type Reach } from '../cluster-nodes/client-networks.ts';
+import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
+
+const service = defineService({ version: 1 }).command('one', v.void(), () => 1);
+const STEP_MS = 8;
+
+interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly reach: Reach;
+  /** What the clients and their driver have complained of. */
+  readonly complaints: string[];
+  connect(options: ClusterConnectOptions): Promise<ClientOf<typeof service>>;
+}
+
+function run(kind: NetworkKind, { hasKeys = false, nodes = 3 }, script: (scene: Scene) => Promise<void>) {
+  const complaints: string[] = [];
+  const log = (line: string): void => {
+    if (/clients: (?!key accepted)/.test(line)) {
+      complaints.push(line);
+    }
+  };
+  const prepare = (cluster: SimulatedCluster): void => {
+    openReplyPorts(cluster);
+    giveKeys(cluster);
+  };
+  const options = { service, nodes, stepMs: STEP_MS, log, prepare, properties: hasKeys ? KEY_PROPERTIES : {} };
+  return simulateService(options, ({ cluster, connect }) => {
+    const watched: Scene['connect'] = async (given) => {
+      const client = await connect(given);
+      client.cluster.on('sessionLost', ({ message }) => complaints.push(message));
+      return client;
+    };
+    return script({ cluster, reach: buildNetwork(cluster, kind), complaints, connect: watched });
+  });
+}
+
+function followersOf({ nodes, leader }: SimulatedCluster): SimulatedNode[] {
+  return nodes.filter((node) => node !== leader);
+}
+
+it.each([
+  ['firewall', false],
+  ['nat', true],
+  ['published', false],
+  ['published', true],
+] as const)('a session outlasts a failover, silence and new mappings: network=%s keys=%s', (kind, hasKeys) =>
+  run(kind, { hasKeys }, async ({ cluster, reach, complaints, connect }) => {
+    const leader = await cluster.awaitLeader();
+    const startMs = cluster.nowMs;
+    const client = await connect(reach([...followersOf(cluster), leader]));
+    expect(cluster.nowMs - startMs).toBeLessThan(2000); // the wait for an announced address
+    await cluster.advance(4000);
+    leader.kill();
+    expect(await client.one()).toBe(1);
+
+    cluster.world.network.routers[0]?.restart(kind === 'firewall' ? undefined : '198.51.100.2');
+    // Calls without a pause leave no room for heartbeats, for longer than a stream lives without status messages.
+    const calls = [];
+    for (const endMs = cluster.nowMs + 6000; cluster.nowMs < endMs; await cluster.advance(50)) {
+      calls.push(client.one());
+    }
+    expect(new Set(await Promise.all(calls))).toEqual(new Set([1]));
+    expect(complaints).toEqual([]);
+  }),
+);
+
+it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s', (hasKeys) =>
+  run('open', { hasKeys }, async ({ cluster, reach, connect }) => {
+    const clients = [await connect(reach(cluster.nodes)), await connect({})];
+    cluster.leader?.kill();
+    const [onPathMs = 0, calledMs = 0] = await Promise.all(clients.map((each) => each.one().then(() => cluster.nowMs)));
+    // The two take turns in each driver. A wait for a probe, or for a second SETUP, would take 100 ms or more.
+    expect(onPathMs - calledMs).toBeLessThan(100);
+  }),
+);
+
+it('a client behind NAT that was given one follower opens paths to the others', () =>
+  run('nat', {}, async ({ cluster, reach, complaints, connect }) => {
+    await cluster.settle();
+    const client = await connect(reach(followersOf(cluster).slice(0, 1)));
+    cluster.leader?.kill();
+    expect(await client.one()).toBe(1);
+    expect(complaints).toEqual([]);
+  }));
+
+it('a client comes back to a single member without asking for a name that only the member knows', () =>
+  run('published', { hasKeys: true, nodes: 1 }, async ({ cluster, reach, complaints, connect }) => {
+    const client = await connect(reach(cluster.nodes));
+    const node = await cluster.awaitLeader();
+    node.kill();
+    cluster.world.names.remove(node.host.name);
+    const answer = client.one(undefined, { timeoutMs: 60_000 });
+    await cluster.advance(8000);
+    cluster.world.names.set(node.host.name, node.host.addresses);
+    node.start();
+    expect(await answer).toBe(1);
+    expect(complaints.filter((text) => text.includes(node.host.name))).toEqual([]);
+  }));
+
+it('a client follows a name to its new address', () =>
+  run('published', { nodes: 1 }, async ({ cluster, reach, connect }) => {
+    const client = await connect(reach(cluster.nodes));
+    cluster.world.network.routers[1]?.restart('203.0.113.2');
+    cluster.world.names.set(FRONT, ['203.0.113.2']);
+    expect(await client.one(undefined, { timeoutMs: 30_000 })).toBe(1);
+  }));
+
+it.each([false, true])('a member calls a client that cannot reach its reply endpoint: keys=%s', (hasKeys) =>
+  run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
+    cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
+    expect(await (await connect(reach(cluster.nodes))).one()).toBe(1);
+  }),
+);
+
+it('a client behind NAT that cannot reach the reply endpoint names it', () =>
+  run('nat', { nodes: 1 }, async ({ cluster, reach }) => {
+    cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
+    const connecting = cluster.connect({ ...reach(cluster.nodes), messageTimeoutNs: '1s' });
+    await expect(connecting).rejects.toThrow('UDP must also pass to replyEndpoints=node0:9000');
+  }));
