@@ -136,7 +136,9 @@ function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   }
   const read = (): string => readFileSync(tokenFile, 'utf8');
   try {
-    read();
+    if (read().trim() === '') {
+      throw new Error('the file is empty');
+    }
   } catch (cause) {
     throw new ConfigurationError(`the token can't be read: --token-file=${tokenFile}: ${cause}`, { cause });
   }
