@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A short-lived program: it loads a client, connects, and waits for one confirmed publish. */
-import { text } from './arguments.ts';
+
+// arguments.ts would load the client of the media driver.
+const text = (name: string): string => new URLSearchParams(process.argv.slice(2).join('&')).get(name) ?? '';
 
 const client = await (text('system') === 'ours' ? publishOurs() : publishNats());
 const { user, system } = process.cpuUsage();

@@ -80,7 +80,7 @@ async function weighBundle(): Promise<Values> {
 /** The two transports take turns on one cluster, so that both meet the same members. */
 async function compareRates(site: Site): Promise<Values> {
   startMembers(site, PEERS.length);
-  const udp = site.own(await connect({ peers: PEERS }));
+  const udp = site.own(await connect({ peers: PEERS, connectTimeoutMs: '90s' }));
   const thin = await connectThin(site, ((udp.cluster.session?.leaderMemberId ?? 0) + 1) % PEERS.length);
   let left = BACKLOG_COUNT;
   await publishWhile(await udp.topic('backlog'), IN_FLIGHT, () => left-- > 0);

@@ -83,7 +83,7 @@ function standardSocket(url: string): { socket: StandardSocket; close(): void } 
 /** Unlike the WebSocket of newer versions of Node, that of `ws` names its errors, and can let the process end. */
 async function nodeSockets(): Promise<typeof standardSocket> {
   // A bundler for browsers gets an empty stand-in from `ws`.
-  const { default: WebSocket } = await import('ws');
+  const { WebSocket } = (await import('./load-ws.cjs')).default;
   return (url) => {
     const socket = new WebSocket(url, GATEWAY_PROTOCOL, { perMessageDeflate: false });
     socket.once('upgrade', (response) => response.socket.unref());
