@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A short-lived program: it loads a client, connects, and waits for one confirmed publish. */
+import type { Values } from '../contenders/program.ts';
 
 // arguments.ts would load the client of the media driver.
 const text = (name: string): string => new URLSearchParams(process.argv.slice(2).join('&')).get(name) ?? '';
 
 const client = await (text('system') === 'ours' ? publishOurs() : publishNats());
 const { user, system } = process.cpuUsage();
-const result = { time: performance.now(), cpu: (user + system) / 1000, memory: process.memoryUsage.rss() / 2 ** 20 };
+const result: Values = {
+  time: performance.now(),
+  cpu: (user + system) / 1000,
+  memory: process.memoryUsage.rss() / 2 ** 20,
+};
 console.log(JSON.stringify(result));
 await client.close();
 

@@ -16,13 +16,11 @@ export type { ClusterBackupDependencies, ClusterBackupOptions } from './backup/b
 export { clusterBackupSettings } from './backup/backup-options.ts';
 export { ClusterBackup } from './backup/cluster-backup.ts';
 export type { ClusterChannels } from './client/cluster-channels.ts';
-export {
-  ClusterClient,
-  type ClusterConnectOptions,
-} from './client/cluster-client.ts';
+export { ClusterClient } from './client/cluster-client.ts';
 export type {
   ClusterClientConfig,
   ClusterClientOptions,
+  ClusterConnectOptions,
   ClusterRequestOptions,
   ClusterWaitOptions,
 } from './client/cluster-client-options.ts';

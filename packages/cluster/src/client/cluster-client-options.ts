@@ -5,11 +5,26 @@ import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import type { Duration } from '@aeron/core';
 import type { SettingsOptions } from '@aeron/core/internal';
+import type { RequestKey } from '@aeron/services/internal';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
+import type { ClusterMessage } from './egress-stream.ts';
 
 /** All options of a cluster client. */
 export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectDependencies;
+
+/** The options of `ClusterClient.connect`. */
+export type ClusterConnectOptions = ClusterClientOptions & {
+  /** Ends the wait for the first session. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
+   * longer than the message timeout ends the wait. Default 0.
+   */
+  readonly connectTimeoutMs?: Duration | undefined;
+  /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
+  readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
+};
 
 /** The resolved options of a cluster client, frozen. */
 export interface ClusterClientConfig extends ConnectConfig<ClusterClientSettings> {

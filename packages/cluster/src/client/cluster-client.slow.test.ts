@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { ScriptedMember } from '../testing/scripted-peers.ts';
-import { ClusterClient, type ClusterConnectOptions } from './cluster-client.ts';
+import { ClusterClient } from './cluster-client.ts';
+import type { ClusterConnectOptions } from './cluster-client-options.ts';
 
 describe('a ClusterClient', () => {
   let stage: ArchiveStage;

@@ -21,7 +21,6 @@ import {
   AeronError,
   type AtomicBuffer,
   DURATION_FORMS,
-  type Duration,
   isAeronError,
   millisecondsOf,
   NS_PER_MS,
@@ -40,29 +39,16 @@ import { AdminRequests } from './admin-requests.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import {
   type ClusterClientConfig,
-  type ClusterClientOptions,
+  type ClusterConnectOptions,
   type ClusterRequestOptions,
   type ClusterWaitOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './cluster-link.ts';
-import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
+import { ClusterLink, type ClusterLinkListener, sessionFacts } from './cluster-link.ts';
 import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
-
-/** The options of {@link ClusterClient.connect}. */
-export type ClusterConnectOptions = ClusterClientOptions & {
-  /** Ends the wait for the first session. */
-  readonly signal?: AbortSignal | undefined;
-  /**
-   * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
-   * longer than the message timeout ends the wait. Default 0.
-   */
-  readonly connectTimeoutMs?: Duration | undefined;
-  /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
-  readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
-};
 
 /**
  * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
@@ -708,12 +694,4 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
 function closedError(): AeronError {
   return new AeronError('CLOSED', 'the cluster client is closed');
-}
-
-function sessionFacts({
-  clusterSessionId,
-  leadershipTermId,
-  leaderMemberId,
-}: ClusterSessionFacts): ClusterSessionFacts {
-  return { clusterSessionId, leadershipTermId, leaderMemberId };
 }

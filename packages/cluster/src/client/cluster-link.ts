@@ -27,6 +27,14 @@ export interface ClusterSessionFacts {
   readonly leaderMemberId: number;
 }
 
+export function sessionFacts({
+  clusterSessionId,
+  leadershipTermId,
+  leaderMemberId,
+}: ClusterSessionFacts): ClusterSessionFacts {
+  return { clusterSessionId, leadershipTermId, leaderMemberId };
+}
+
 /** The events of a {@link ClusterClient}, with the arguments of their listeners. */
 export interface ClusterClientEvents {
   message: [message: ClusterMessage];

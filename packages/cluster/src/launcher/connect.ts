@@ -13,7 +13,8 @@ import {
   type UrlConnectOptions,
 } from '@aeron/services';
 import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
-import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
+import { ClusterClient } from '../client/cluster-client.ts';
+import type { ClusterConnectOptions } from '../client/cluster-client-options.ts';
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/open-client.ts';

@@ -12,7 +12,8 @@ import {
   type Shape,
   type StandbyCalls,
 } from '@aeron/services/internal';
-import type { ClusterClient, ClusterConnectOptions } from '../client/cluster-client.ts';
+import type { ClusterClient } from '../client/cluster-client.ts';
+import type { ClusterConnectOptions } from '../client/cluster-client-options.ts';
 
 /** What a client has because it is connected by an Aeron session. */
 export interface SessionHolder {

@@ -4,7 +4,7 @@ import { ConfigurationError } from '@aeron/core';
 import { millisecondsOf, toError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/services';
-import type { ClusterConnectOptions } from '../../client/cluster-client.ts';
+import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';
 import { formatIngressEndpoints, memberAt } from '../../config/cluster-members.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../../typed/open-client.ts';

@@ -9,7 +9,8 @@ import {
   wokenPlatform,
 } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
+import { ClusterClient } from '../../client/cluster-client.ts';
+import type { ClusterConnectOptions } from '../../client/cluster-client-options.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
