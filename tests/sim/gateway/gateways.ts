@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Real relays and thin clients on a simulated cluster. Pipes with a delay stand in for their WebSockets. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
+import { GatewayUpstream } from '@aeron/cluster/launcher/gateway-upstream';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { GatewayUpstream } from '@aeron/cluster/typed/gateway-upstream';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import type { Connection } from '@aeron/gateway/relay/ports';
 import { Relay } from '@aeron/gateway/relay/relay';
@@ -12,7 +12,6 @@ import {
   type Definition,
   decodeControlFrame,
   encodeControlFrame,
-  type FrameSocket,
   type OpenFrameSocket,
   openGatewayTransport,
   type ServiceCalls,
@@ -86,7 +85,7 @@ class Pipe {
 }
 
 /** A connection to a gateway. Its token is the name of its caller. */
-export class SimulatedSocket implements FrameSocket {
+class SimulatedSocket {
   readonly client: SimulatedPlatform;
   readonly toGateway: Pipe;
   readonly toClient: Pipe;
@@ -158,7 +157,7 @@ export class SimulatedSocket implements FrameSocket {
   }
 }
 
-export class SimulatedGateway {
+class SimulatedGateway {
   readonly platform: SimulatedPlatform;
   readonly relay: Relay;
   readonly sockets = new Set<SimulatedSocket>();

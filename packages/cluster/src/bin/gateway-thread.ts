@@ -9,8 +9,8 @@ import { ClusterClient } from '../client/cluster-client.ts';
 import { formatIngressEndpoints, memberAt } from '../config/cluster-members.ts';
 import { storedMembers } from '../files/member-record.ts';
 import type { GatewayData } from '../launcher/gateway-thread.ts';
+import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
 import { membersOf } from '../launcher/port-plan.ts';
-import { GatewayUpstream } from '../typed/gateway-upstream.ts';
 
 void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
   const host = portableHost(onError);

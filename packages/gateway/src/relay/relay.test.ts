@@ -49,7 +49,13 @@ function start() {
     begin(1);
     return { heard, begin, send };
   };
-  const runTimers = (): void => [...timers].forEach((run) => void (timers.delete(run) && run()));
+  const runTimers = (): void => {
+    for (const run of [...timers]) {
+      if (timers.delete(run)) {
+        run();
+      }
+    }
+  };
   return { upstream, leader, sent, connect, runTimers };
 }
 

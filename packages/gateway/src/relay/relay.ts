@@ -28,7 +28,6 @@ import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener 
 import { type Session, type SessionListener, Sessions } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';
 
-const MIB = 1024 ** 2;
 const REVIEW_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
 /** A client hears of a missing leader after so many reviews, and is sent to try another gateway after the second. */
@@ -37,12 +36,12 @@ const GIVE_UP_REVIEW_COUNT = 10;
 /** A client whose event loop is blocked stays connected for this long, as it does over UDP (ADR 271). */
 const SILENT_REVIEW_COUNT = 300;
 /** The relay reads no requests of a client that has left more than this of its answers unread. */
-const PAUSE_LENGTH = MIB;
+const PAUSE_LENGTH = 1024 ** 2;
 /** The memory for unread answers and unsent requests: of one connection, and of all. */
-const MAX_CONNECTION_LENGTH = 32 * MIB;
-const MAX_TOTAL_LENGTH = 128 * MIB;
+const MAX_CONNECTION_LENGTH = 32 * 1024 ** 2;
+const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
 /** The memory of all is added up whenever it may have grown by this much. */
-const CHECK_LENGTH = 16 * MIB;
+const CHECK_LENGTH = 16 * 1024 ** 2;
 /** A follower keeps its query, so a longer one goes to the leader as it is. */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;
@@ -53,7 +52,7 @@ export class Relay implements Entrance {
   readonly #host: RelayHost;
   readonly #connect: (listener: UpstreamListener) => Upstream;
   readonly #connections = new Set<RelayedConnection>();
-  #parts: RelayParts | undefined;
+  #dependencies: RelayDependencies | undefined;
   #cancelReview: (() => void) | undefined;
   #uncheckedLength = 0;
   #hasWarned = false;
@@ -77,36 +76,36 @@ export class Relay implements Entrance {
   /** Sends all clients away. Call it when nobody calls `accept` any more. */
   async close(): Promise<void> {
     this.#cancelReview?.();
-    this.#parts?.sessions.interrupt();
+    this.#dependencies?.sessions.interrupt();
     for (const connection of this.#connections) {
       connection.onClosed('UNAVAILABLE', 'the gateway is ending');
     }
-    await this.#parts?.sessions.upstream.close();
+    await this.#dependencies?.sessions.upstream.close();
   }
 
-  #start(): RelayParts {
-    if (this.#parts === undefined) {
+  #start(): RelayDependencies {
+    if (this.#dependencies === undefined) {
       const sessions = new Sessions(this.#host, this.#connect);
-      this.#parts = {
+      this.#dependencies = {
         host: this.#host,
         sessions,
         reads: new SharedReads(sessions, this.#host),
         onGrowth: (connection, length) => this.#onGrowth(connection, length),
         onEnd: (connection) => this.#connections.delete(connection),
       };
-      this.#review(this.#parts);
+      this.#review(this.#dependencies);
     }
-    return this.#parts;
+    return this.#dependencies;
   }
 
-  #review(parts: RelayParts): void {
-    const { obstacle } = parts.sessions.upstream;
-    this.#cancelReview = this.#host.after(REVIEW_INTERVAL_MS, () => this.#review(parts));
+  #review(dependencies: RelayDependencies): void {
+    const { obstacle } = dependencies.sessions.upstream;
+    this.#cancelReview = this.#host.after(REVIEW_INTERVAL_MS, () => this.#review(dependencies));
     this.#hasWarned = false;
     if (obstacle !== undefined) {
-      parts.sessions.interrupt();
+      dependencies.sessions.interrupt();
     }
-    parts.reads.review();
+    dependencies.reads.review();
     for (const connection of this.#connections) {
       connection.review(obstacle);
     }
@@ -164,7 +163,7 @@ export function chooseEvicted<Holder extends { readonly caller: string; readonly
   return evicted;
 }
 
-interface RelayParts {
+interface RelayDependencies {
   readonly host: RelayHost;
   readonly sessions: Sessions;
   readonly reads: SharedReads;
@@ -177,7 +176,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   readonly caller: string;
   readonly session: Session;
   readonly followers = new Map<number, Follower>();
-  readonly #parts: RelayParts;
+  readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
   /** `ready`: the client has been told of a round, and has not begun it yet. */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
@@ -188,11 +187,11 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   #leaderlessCount = 0;
   #silentCount = 0;
 
-  constructor(parts: RelayParts, caller: string, peer: Peer) {
+  constructor(dependencies: RelayDependencies, caller: string, peer: Peer) {
     this.caller = caller;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#peer = peer;
-    this.session = parts.sessions.open(caller, this);
+    this.session = dependencies.sessions.open(caller, this);
   }
 
   get heldLength(): number {
@@ -211,9 +210,9 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   close(): void {
     if (this.#state !== 'closed') {
       this.#state = 'closed';
-      this.#parts.sessions.close(this.session);
+      this.#dependencies.sessions.close(this.session);
       this.#endFollowers();
-      this.#parts.onEnd(this);
+      this.#dependencies.onEnd(this);
     }
   }
 
@@ -233,7 +232,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   }
 
   onOpened(isNewSession: boolean): void {
-    const { historyId = null, maxRequestLength: upstreamLength } = this.#parts.sessions.upstream;
+    const { historyId = null, maxRequestLength: upstreamLength } = this.#dependencies.sessions.upstream;
     const maxRequestLength = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
     this.#state = 'ready';
     this.#leaderlessCount = 0;
@@ -282,17 +281,17 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
       return;
     }
     if (!(isQuery && this.#tryFollow(message))) {
-      this.#parts.sessions.send(this.session, message, isQuery);
+      this.#dependencies.sessions.send(this.session, message, isQuery);
     }
     if (this.session.waitingLength > 0) {
-      this.#parts.onGrowth(this, message.length);
+      this.#dependencies.onGrowth(this, message.length);
       this.#regulate();
     }
   }
 
   /** @returns whether the gateway answers the query by itself. */
   #tryFollow(message: Uint8Array): boolean {
-    const { reads } = this.#parts;
+    const { reads } = this.#dependencies;
     const request = message.length <= MAX_FOLLOW_LENGTH ? decodeRequest(decode(message)) : undefined;
     if (request?.type !== QUERY) {
       return false;
@@ -312,14 +311,14 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
 
   #endFollowers(): void {
     for (const follower of this.followers.values()) {
-      this.#parts.reads.end(follower);
+      this.#dependencies.reads.end(follower);
     }
   }
 
   #send(frame: Uint8Array): void {
     if (this.#state !== 'closed') {
       this.#peer.send(frame);
-      this.#parts.onGrowth(this, frame.length);
+      this.#dependencies.onGrowth(this, frame.length);
       this.#regulate();
     }
   }
@@ -332,7 +331,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
     const isCongested = this.#peer.bufferedLength > PAUSE_LENGTH;
     if (isCongested && !this.#awaitsDrain) {
       this.#awaitsDrain = true;
-      this.#parts.host.after(DRAIN_INTERVAL_MS, () => {
+      this.#dependencies.host.after(DRAIN_INTERVAL_MS, () => {
         this.#awaitsDrain = false;
         this.#regulate();
       });

@@ -22,19 +22,17 @@ import type { RelayHost } from './ports.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { TopicTail } from './topic-tail.ts';
 
-const KIB = 1024;
-const MIB = 1024 ** 2;
 /** As many as the leader takes. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
 /** Further loops go to the leader as they are, which counts them for the share of their caller. */
 const MAX_FOLLOWER_COUNT = 100_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
-const MAX_READ_LENGTH = 256 * KIB;
-const MIN_READ_LENGTH = 4 * KIB;
+const MAX_READ_LENGTH = 256 * 1024;
+const MIN_READ_LENGTH = 4 * 1024;
 /** One answer for each follower of a caller, or of a shared read, takes about this much together. */
-const ANSWERS_LENGTH = 16 * MIB;
+const ANSWERS_LENGTH = 16 * 1024 ** 2;
 /** The memory of all tails, and the time for which a tail keeps a message. */
-const TAILS_LENGTH = 32 * MIB;
+const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
 /** After so many answers in a row, the sockets of all other clients get a turn. */
 const TURN_ANSWER_COUNT = 256;

@@ -22,19 +22,18 @@ import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Admission, Arrival } from './admission.ts';
 import type { OpenClients, SessionWatcher } from './open-clients.ts';
 
-const MIB = 1024 ** 2;
 /** Each is in every snapshot. */
 const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
 /** What a message that waits takes on the heap besides its bytes. */
 const WAITING_OVERHEAD_LENGTH = 1024;
 /** A gateway is told to hold a caller back from the first of these lengths, until the second is reached. */
-const HOLD_LENGTH = MIB;
-const RELEASE_LENGTH = MIB / 2;
+const HOLD_LENGTH = 1024 ** 2;
+const RELEASE_LENGTH = 512 * 1024;
 /** A caller gets this far only if its gateway is slow to obey. Then its session is closed. */
-const MAX_CALLER_LENGTH = 32 * MIB;
+const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
 /** Beyond this, messages stay in the streams of their gateways. */
-const MAX_WAITING_LENGTH = 128 * MIB;
+const MAX_WAITING_LENGTH = 128 * 1024 ** 2;
 
 interface Gateway {
   readonly clusterSessionId: number;
