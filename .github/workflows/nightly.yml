@@ -31,7 +31,7 @@ jobs:
           cache-dependency-path: tests/interop/go/go.sum
       - run: sudo -E env "PATH=$PATH" apt-get update
       # For the steps `chaos`, `interop` and `bench`.
-      - run: sudo -E env "PATH=$PATH" apt-get install --yes e2fsprogs iproute2 nftables maven strace
+      - run: sudo -E env "PATH=$PATH" apt-get install --yes e2fsprogs iproute2 nftables nginx-light maven strace
       - run: go install github.com/nats-io/nats-server/v2@v2.15.3
       # For the step `platforms`.
       - run: sudo -E env "PATH=$PATH" apt-get install --yes wine wine64 qemu-user libc6-arm64-cross libstdc++6-arm64-cross

@@ -14,6 +14,7 @@ import { SeededRandom } from '@aeron/core/testing';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { ExchangeWorkload } from './exchange-workload.ts';
 import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
+import { GatewaysWorkload } from './gateways-workload.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
 import { createNetwork, Machine, timed } from './machine.ts';
@@ -27,6 +28,7 @@ const WORKLOADS: Readonly<Record<string, new (machines: readonly Machine[], dire
   ledger: LedgerWorkload,
   exchange: ExchangeWorkload,
   topics: TopicsWorkload,
+  gateways: GatewaysWorkload,
 };
 
 const { values } = parseArgs({
@@ -60,7 +62,8 @@ if (runDirectory === undefined) {
 
 /** Starts this program again in namespaces of its own, so that no process, mount or datagram gets out. */
 function runInNamespaces(): void {
-  const missing = NEEDED_PROGRAMS.filter((program) => spawnSync('which', [program]).status !== 0);
+  const needed = values.workload === 'gateways' ? [...NEEDED_PROGRAMS, 'nginx'] : NEEDED_PROGRAMS;
+  const missing = needed.filter((program) => spawnSync('which', [program]).status !== 0);
   if (missing.length > 0 || process.getuid?.() !== 0) {
     console.error(`The chaos run needs Linux, root and some programs: missing=[${missing}]`);
     process.exit(2);

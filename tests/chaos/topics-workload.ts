@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
-import { MediaDriver } from '@aeron/driver';
-import { connect, type TopicClient } from '@aeron/topics';
+import { connect } from '@aeron/topics';
 import { requireCorrect } from '../support/topics/checker.ts';
+import type { WorkloadClient } from '../support/topics/program.ts';
+import { crash } from '../support/topics/thin-clients.ts';
 import { TopicWorkload, type WorkloadPlan } from '../support/topics/workload.ts';
 import { CLUSTER_PROGRAMS } from './faults.ts';
 import { CLIENT_ADDRESS, HEALTH_PORT, type Machine, timed } from './machine.ts';
@@ -36,13 +37,13 @@ const PLAN: WorkloadPlan = {
 export class TopicsWorkload implements Workload {
   readonly #machines: readonly Machine[];
   readonly #directory: string;
-  readonly #peers: readonly string[];
+  protected readonly peers: readonly string[];
   #workload: TopicWorkload | undefined;
 
   constructor(machines: readonly Machine[], directory: string) {
     this.#machines = machines;
     this.#directory = directory;
-    this.#peers = machines.map(({ address }) => `${address}:9000`);
+    this.peers = machines.map(({ address }) => `${address}:9000`);
   }
 
   get answerCount(): number {
@@ -54,8 +55,8 @@ export class TopicsWorkload implements Workload {
     return [
       PROGRAM,
       'serve',
-      `--self=${this.#peers[id]}`,
-      `--peers=${this.#peers.join()}`,
+      `--self=${this.peers[id]}`,
+      `--peers=${this.peers.join()}`,
       `--directory=${dataDirectory}`,
       `--health=0.0.0.0:${HEALTH_PORT}`,
       '-Daeron.cluster.snapshot.log.length=2m',
@@ -63,7 +64,6 @@ export class TopicsWorkload implements Workload {
   }
 
   async start(): Promise<void> {
-    const { aeronDirectoryName } = await MediaDriver.launchEmbedded();
     const note = (text: string): void =>
       writeFileSync(join(this.#directory, 'programs.log'), timed(`${text}\n`), { flag: 'a' });
     const errorHandler = ({ message }: Error): void => note(message);
@@ -73,13 +73,16 @@ export class TopicsWorkload implements Workload {
         nowMs: Date.now,
         sleep: (durationMs) => delay(durationMs),
         note,
-        connect: () => connect({ peers: this.#peers, aeronDirectoryName, errorHandler }),
-        // The connection ends under the loops, which can report nothing any more.
-        crash: (client: TopicClient) => void client.cluster.close(),
+        connect: () => this.connect(errorHandler),
+        crash,
       },
       PLAN,
     );
     await this.#workload.start();
+  }
+
+  protected connect(errorHandler: (error: Error) => void): Promise<WorkloadClient> {
+    return connect({ peers: this.peers, errorHandler });
   }
 
   async restore(): Promise<void> {
