@@ -74,6 +74,7 @@ export {
   CallError,
   type CallErrorCode,
   failure,
+  failureText,
   isRefusalByService,
   LONGEST_MESSAGE,
   messageOf,

@@ -308,6 +308,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'AdminCalls.grant': onTyped(({ admin }) => admin.grant('ann', ['read'], 't')),
   'AdminCalls.revoke': onTyped(({ admin }) => admin.revoke('ann', ['read'], 't')),
   'AdminCalls.grants': onTyped(({ admin }) => admin.grants()),
+  'AdminCalls.holdLevel': onTyped(({ admin }) => admin.holdLevel(true)),
   'AdminCalls.callers': onTyped(({ admin }) => admin.callers()),
   'AdminCalls.removeCaller': onTyped(({ admin }) => admin.removeCaller('ann')),
   'AdminCalls.verify': onTyped(({ admin }) => admin.verify('t')),

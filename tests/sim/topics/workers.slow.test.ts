@@ -202,6 +202,7 @@ describe('a bad message harms only its key', () => {
         await cluster.poll(async () => `${(await topic.consumers()).map(({ lagMessages }) => lagMessages)}` === '0,0');
         expect((await texts(topic.deadLetters('a').read({ end: 'now' }))).sort()).toEqual(['20', '5']);
         expect([done.size, (await topic.deadLetters('a').last())?.headers['aeron-reason']]).toEqual([58, 'lost']);
+        expect((await topic.deadLetters('a').last())?.headers['aeron-error']).toContain('its worker has crashed');
         expect(reports).toContainEqual(
           expect.stringMatching(/comes again: .*consumer=a offset=\d+ delivery=2 reason=lost/),
         );

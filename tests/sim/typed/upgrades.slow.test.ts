@@ -177,7 +177,7 @@ describe('an upgrade', () => {
       for (const voterIds of [[0], [0, 1, 2]]) {
         for (const { id } of cluster.nodes) {
           await client.cluster.offerAsync(
-            Buffer.from(encode([ANNOUNCE, id, voterIds, 1, 2, 'code', false, 'a guess'])),
+            Buffer.from(encode([ANNOUNCE, id, voterIds, 1, 2, 'code', false, 0, 'a guess'])),
           );
         }
       }

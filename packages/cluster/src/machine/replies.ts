@@ -4,8 +4,9 @@
  * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be
  * skipped.
  */
+
 import { AeronError } from '@aeron/core';
-import { answerFields, encode, type Outcome, PackedWriter } from '@aeron/services/internal';
+import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/services/internal';
 import type { ClientSession } from '../service/client-session.ts';
 import type { Cluster } from '../service/cluster.ts';
 import type { Execution, PackedOutcome } from './budgets.ts';
@@ -88,7 +89,7 @@ export class Replies {
   /** Checks the outcome of a handler that may have no caller to receive its errors. */
   requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
-      const text = `${consequence}, and its changes are undone: ${outcome.message}: code=${outcome.code}`;
+      const text = `${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
       this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
     }
     return outcome.code === null;

@@ -3,10 +3,11 @@
  * All replicated state is a set of named maps with immutable values. A snapshot takes a cheap copy of each, and
  * encodes it while the service goes on.
  */
-import { AeronError } from '@aeron/core';
+import { AeronError, AgentTerminationError } from '@aeron/core';
 import { decodeAll, encode } from '@aeron/services/internal';
 
-const FORMAT = 'aeron-typed-5';
+const FORMAT = 'aeron-typed-6';
+const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
 const PIECE_LENGTH = 1024;
 /** Fits a message of the shortest term. */
@@ -61,7 +62,20 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
   yield null;
 }
 
-/** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
+/** The snapshot of another release is not damaged, so nothing may repair or replace it. */
+function refuseFormat(firstPiece: Uint8Array): never {
+  const [, format] = ANY_FORMAT.exec(Buffer.from(firstPiece).toString('latin1')) ?? [];
+  if (format === undefined) {
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
+  }
+  const facts = `format=${format} expectedFormat=${FORMAT}`;
+  throw new AgentTerminationError(`another release has written the snapshot: ${facts}. Install that release again`);
+}
+
+/**
+ * @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service; AgentTerminationError if it
+ * has the format of another release.
+ */
 export async function readSections(
   pieces: Pieces,
   loaderOf: (name: SectionName) => RowLoader<never, never>,
@@ -73,7 +87,7 @@ export async function readSections(
   let isComplete = false;
   for await (const { data } of pieces) {
     if (pieceCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
-      throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
+      refuseFormat(data);
     }
     parts.push(Buffer.from(data.subarray(1)));
     for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {

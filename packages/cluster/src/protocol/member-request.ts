@@ -48,6 +48,10 @@ export interface MemberState {
   readonly silentMs: number;
   /** The bytes of the committed log that it lacked when it was last heard; -1 if the leader does not know. */
   readonly behindLength: number;
+  /** The release that it last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not know. */
+  readonly build: string;
+  /** The highest engine level that this build can run; 0 if the leader does not know. */
+  readonly newestLevel: number;
 }
 
 /** A member of a cluster, as its leader sees it. */

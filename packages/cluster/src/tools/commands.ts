@@ -26,7 +26,7 @@ import {
 import { repair } from './repair.ts';
 import { restore } from './restore.ts';
 import { salvage } from './salvage.ts';
-import { setServiceLimit } from './set-limit.ts';
+import { holdLevel, setServiceLimit } from './service-commands.ts';
 import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
 import { type ClusterToolCall, fail, type TOOL_OPTIONS } from './tool-call.ts';
@@ -43,7 +43,7 @@ interface CommandRow extends CommandFacts {
 export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   members: {
     group: 'See the state',
-    doc: 'Prints the role and the address of each member, whether it is reachable, and how far it is behind.',
+    doc: 'Prints the role, the address and the build of each member, whether it is reachable, and how far it is behind.',
     options: ['timeoutNs'],
     run: withMark(showMembers),
   },
@@ -103,6 +103,18 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
     options: ['timeoutNs'],
     run: withMark(setServiceLimit),
+  },
+  'hold-level': {
+    group: 'Operate',
+    doc: 'Keeps the engine level from rising, so that an upgrade of these packages can be rolled back.',
+    options: ['timeoutNs'],
+    run: withMark((call) => holdLevel(call, true)),
+  },
+  'release-level': {
+    group: 'Operate',
+    doc: 'Lets the engine level rise. After that, the members cannot go back to a release that lacks it.',
+    options: ['timeoutNs'],
+    run: withMark((call) => holdLevel(call, false)),
   },
   suspend: {
     group: 'Operate',

@@ -2,8 +2,9 @@
 /**
  * `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows.
  */
+
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
-import { type Rules, versionsOf } from '@aeron/services/internal';
+import { failureText, type Rules, versionsOf } from '@aeron/services/internal';
 import { Replies } from '../machine/replies.ts';
 import type { Cluster } from '../service/cluster.ts';
 import { Executor } from '../typed/service/executor.ts';
@@ -124,7 +125,7 @@ function rehearseMigrations(
     if (outcome.code !== null) {
       throw new AeronError(
         'CLUSTER',
-        `the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${outcome.message}`,
+        `the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureText(outcome)}`,
       );
     }
     print(

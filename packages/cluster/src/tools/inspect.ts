@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
+
 import { AeronError, ConfigurationError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { failureText } from '@aeron/services/internal';
 import { readSections } from '../machine/sections.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import { type HistoryStart, StoredHistory, toPositionOf } from './stored-history.ts';
@@ -96,7 +98,7 @@ function callRecord(past: PastCall) {
     input,
     ...(outcome.code === null
       ? { result: outcome.result }
-      : { error: { code: outcome.code, message: outcome.message, data: outcome.data } }),
+      : { error: { code: outcome.code, message: failureText(outcome), data: outcome.data } }),
     idempotencyKey: idempotencyKey ?? undefined,
     isRepeated,
     traceparent,
@@ -112,7 +114,7 @@ export function callText(past: PastCall): string {
     input !== undefined && `input=${jsonOf(input)}`,
     outcome.code === null
       ? `result=${jsonOf(outcome.result)}`
-      : `error=${outcome.code} ${jsonOf(outcome.data ?? outcome.message)}`,
+      : `error=${outcome.code} ${jsonOf(outcome.data ?? failureText(outcome))}`,
     isRepeated === true && '(the result of the first call with this key)',
   ];
   const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;

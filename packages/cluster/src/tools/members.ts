@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
-import { EXIT_SUCCESS, NS_PER_MS } from '@aeron/core/internal';
+import { EXIT_SUCCESS, NS_PER_MS, readCounters } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
+import { SERVICE_METRIC_TYPE_ID } from '../typed/service/observer.ts';
 import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
@@ -73,23 +74,42 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
 
 /** A member as the command `members` shows it. A fact is null if the member that was asked can't tell it. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
-  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindLength']: ClusterMemberInfo[Name] | null;
+  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindLength' | 'build' | 'newestLevel']:
+    | ClusterMemberInfo[Name]
+    | null;
 };
 
 export async function showMembers(call: ClusterToolCall): Promise<number> {
   const shown = await withNode(call, async (node) => {
     const membership = await queryMembers(call, node);
     const known = membership && !isJavaMember(node) ? await askForStates(call, node) : undefined;
-    return membership && { askedId: membership.memberId, members: (known ?? statesOf(membership)).map(rowOf) };
+    return (
+      membership && {
+        askedId: membership.memberId,
+        members: (known ?? statesOf(membership)).map(rowOf),
+        engine: engineOf(node),
+      }
+    );
   });
   if (shown === undefined) {
     return fail(call, 'timeout waiting for response from node');
   }
-  const { askedId, members } = shown;
+  const { askedId, members, engine } = shown;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [...members.map(readableLine), ...(leaderId === null ? [`member ${askedId} knows no leader`] : [])];
-  call.print(lines.join('\n'), { askedId, leaderId, members });
+  if (engine !== undefined) {
+    lines.push(`the cluster has engine level ${engine.level}${engine.isHeld ? ', which is held' : ''}`);
+  }
+  call.print(lines.join('\n'), { askedId, leaderId, members, ...(engine && { engine }) });
   return EXIT_SUCCESS;
+}
+
+/** @returns undefined unless the member runs a typed service that has begun. */
+function engineOf({ aeron: { countersReader } }: LiveNode): { level: number; isHeld: boolean } | undefined {
+  const gaugeOf = (id: number) => [countersReader.getCounterLabel(id), countersReader.getCounterValue(id)] as const;
+  const gauges = new Map(readCounters(countersReader, SERVICE_METRIC_TYPE_ID, gaugeOf));
+  const level = gauges.get('engine_level') ?? 0;
+  return level === 0 ? undefined : { level, isHeld: gauges.get('engine_level_held') === 1 };
 }
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
@@ -134,8 +154,9 @@ function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, pass
 function rowOf(member: KnownMember): MemberRow {
   const { id, address, role = null, isLeader = false, isReachable = null, isInStep = null } = member;
   const known = (amount = -1): number | null => (amount < 0 ? null : amount);
+  const code = { build: member.build || null, newestLevel: member.newestLevel || null };
   const amounts = { silentMs: known(member.silentMs), behindLength: known(member.behindLength) };
-  return { id, address, role, isLeader, isReachable, isInStep, ...amounts };
+  return { id, address, role, isLeader, isReachable, isInStep, ...amounts, ...code };
 }
 
 /** The addresses have the form that the other commands take. */
@@ -148,6 +169,8 @@ function readableLine({
   isInStep,
   silentMs,
   behindLength,
+  build,
+  newestLevel,
 }: MemberRow): string {
   const title = isLeader ? 'leads' : `is a ${role ?? 'standby or a learner'}`;
   const isBehind = (behindLength ?? 0) > 0 && isInStep !== true;
@@ -157,6 +180,8 @@ function readableLine({
     isReachable: isReachable ?? 'unknown',
     silentMs: isReachable === false ? silentMs : null,
     behindLength: isLeader ? null : behindLength,
+    build,
+    newestLevel,
   }).filter(([, value]) => value !== null);
   return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(facts), ' ')}`;
 }

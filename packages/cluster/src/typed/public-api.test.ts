@@ -20,6 +20,11 @@ const HOOKS = [
   'Membership',
   'directorySettings',
   'ENTRY_OVERHEAD_LENGTH',
+  // The consensus module needs these too: for gateways (ADR 281), and to show the builds (ADR 286).
+  'MEMBER_PRINCIPAL',
+  'ENGINE',
+  'Engine',
+  'requireLevel',
   // The level of the disks reaches only typed services (ADR 259).
   'DiskLevel',
   'DISK_OK',

@@ -4,7 +4,7 @@ import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDuratio
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
 import { BYTES, type Bytes } from '../wire/bytes.ts';
-import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
+import { CALL_ERRORS, CallError, failureText, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
@@ -346,9 +346,7 @@ function checkedInput(name: string, schema: Schema, input: unknown, idempotencyK
 
 export function resultOf(what: string, answer: Outcome, outcome: CallError['outcome']): unknown {
   if (answer.code !== null) {
-    const { code, message, data } = answer;
-    // The service stores a refusal without its text, so the answer to a copy has none.
-    throw new CallError(code, `${what}: ${message || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
+    throw new CallError(answer.code, `${what}: ${failureText(answer)}`, { outcome, data: answer.data });
   }
   return answer.result;
 }

@@ -104,17 +104,22 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
   };
 }
 
+/** The members store no text of their own, or rewording it would change their results (ADR 286). */
+const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
+
 /** A message may be a dead letter just because it does not fit the schema. That must not end a loop over them. */
 export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
-  return (record, offset, timeMs, checkpoint) => {
+  return (stored, offset, timeMs, checkpoint) => {
+    const isUnexplained = stored.headers['aeron-reason'] === 'lost' && stored.headers['aeron-error'] === '';
+    const record = isUnexplained ? { ...stored, headers: { ...stored.headers, 'aeron-error': LOST_ERROR } } : stored;
     try {
       return decodeMessage(record, offset, timeMs, checkpoint);
     } catch (error) {
       const { key, id, headers, value, isPacked } = record;
-      const stored = isPacked ? decode(value) : undefined;
+      const unpacked = isPacked ? decode(value) : undefined;
       const invalid = {
         problem: messageOf((error as Error).cause ?? error),
-        value: stored === undefined ? value : stored,
+        value: unpacked === undefined ? value : unpacked,
       };
       return { offset, timeMs, key, id, headers, value: undefined, checkpoint, invalid };
     }

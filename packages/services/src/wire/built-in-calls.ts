@@ -165,7 +165,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Says that a member has the code of the next version.',
+    doc: 'Says that a member has the code of the next version, or of a higher engine level. The other one may be 0.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -173,6 +173,7 @@ export const BUILT_IN_CALLS = {
       version: COUNT,
       outline: NAME,
       needsActivation: FLAG,
+      engineLevel: COUNT,
       secret: NAME,
     },
     result: NOTHING,
@@ -412,6 +413,15 @@ export const BUILT_IN_CALLS = {
     doc: 'Gives up a part of a topic that `aeron.verify` has named. Readers and consumers then pass over its messages.',
     fields: { ...OF_TOPIC, loss: LOSS },
     result: NOTHING,
+    right: 'admin',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.holdLevel': {
+    kind: 'command',
+    doc: 'Keeps the engine level from rising, or lets it rise again.',
+    fields: { isHeld: FLAG },
+    result: plain<number>('the present level'),
     right: 'admin',
     grows: [],
     work: RARE_WORK,

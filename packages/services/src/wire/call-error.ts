@@ -77,6 +77,12 @@ export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
 
+/** What the service stores has no text, or rewording one would change its results (ADR 286). */
+export function failureText({ code, message }: Failure): string {
+  const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
+  return message || (known ?? `the service refuses the call with ${code}`);
+}
+
 /** @param thrown any value, even one that has no text. */
 export function messageOf(thrown: unknown): string {
   try {

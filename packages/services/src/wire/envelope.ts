@@ -96,7 +96,7 @@ export interface SetLimit {
   readonly length: number | null;
 }
 
-/** A member has the code of the version that follows `fromVersion`. */
+/** A member has the code of the version that follows `fromVersion`, or of a higher engine level. */
 export interface Announcement {
   readonly memberId: number;
   readonly voterIds: readonly number[];
@@ -104,6 +104,7 @@ export interface Announcement {
   readonly version: number;
   readonly outline: string;
   readonly needsActivation: boolean;
+  readonly engineLevel: number;
 }
 
 /** It has no answer. */
@@ -125,6 +126,7 @@ export interface FirstVersion {
   readonly heapLength: number;
   readonly diskLength: number;
   readonly reserveLength: number;
+  readonly engineLevel: number;
 }
 
 export interface Failure {
@@ -155,6 +157,10 @@ export interface ServiceStatus {
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
   /** The last version whose migration has failed; 0 if there is none. */
   readonly failedVersion: number;
+  /** The level of the built-in rules. It rises when all voters run a release that has a higher one. */
+  readonly engineLevel: number;
+  /** Whether an operator keeps it from rising, with `admin.holdLevel`. */
+  readonly isLevelHeld: boolean;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
   /** The bytes that rows and timers take of `tableMemoryLength`. */
@@ -214,6 +220,7 @@ type AnnouncementFields = readonly [
   version: number,
   outline: string,
   needsActivation: boolean,
+  engineLevel: number,
 ];
 type RequestFields =
   | readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number]
@@ -260,7 +267,7 @@ export function decodeRequest(message: unknown): Request | undefined {
     case STATUS:
       return { type: STATUS, id: message[1] };
     case ANNOUNCE:
-      return { type: ANNOUNCE, announcement: decodeAnnouncement(message), secret: message[7] };
+      return { type: ANNOUNCE, announcement: decodeAnnouncement(message), secret: message[8] };
     case ACTIVATE: {
       const [type, id, version] = message;
       return { type, id, version };
@@ -313,20 +320,26 @@ export function idOf(message: unknown): number | null {
 
 /** @param fields of a checked request, or from a snapshot. */
 export function decodeAnnouncement(fields: unknown): Announcement {
-  const [, memberId, voterIds, fromVersion, version, outline, needsActivation] = fields as AnnouncementFields;
-  return { memberId, voterIds, fromVersion, version, outline, needsActivation };
+  const [, memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel] =
+    fields as AnnouncementFields;
+  return { memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel };
 }
 
 export function announcementFields(announcement: Announcement): AnnouncementFields {
-  const { memberId, voterIds, fromVersion, version, outline, needsActivation } = announcement;
-  return [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
+  const { memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel } = announcement;
+  return [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel];
 }
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, outline, secret, heapLength, diskLength, reserveLength] = Array.isArray(message) ? message : [];
-  return isCount(version) && isName(outline) && isName(secret) && [heapLength, diskLength, reserveLength].every(isCount)
-    ? { version, outline, secret, heapLength, diskLength, reserveLength }
+  const [version, outline, secret, heapLength, diskLength, reserveLength, engineLevel = 0] = Array.isArray(message)
+    ? message
+    : [];
+  return isCount(version) &&
+    isName(outline) &&
+    isName(secret) &&
+    [heapLength, diskLength, reserveLength, engineLevel].every(isCount)
+    ? { version, outline, secret, heapLength, diskLength, reserveLength, engineLevel }
     : undefined;
 }
 
@@ -337,8 +350,9 @@ export function firstVersionFields({
   heapLength,
   diskLength,
   reserveLength,
+  engineLevel,
 }: FirstVersion): unknown[] {
-  return [version, outline, secret, heapLength, diskLength, reserveLength];
+  return [version, outline, secret, heapLength, diskLength, reserveLength, engineLevel];
 }
 
 /** @returns undefined for any other message. */

@@ -112,6 +112,7 @@ describe('the envelope', () => {
     version: 3,
     outline: 'o',
     needsActivation: true,
+    engineLevel: 4,
   };
   const command = { type: 1, id: 9, callerId: 2, secret: 3, oldestPendingId: 4, name: 'a' };
   it.each([
@@ -120,7 +121,7 @@ describe('the envelope', () => {
     [[1, 9, 2, 3, 4, 'k', ['a', traceparent], 7], { ...command, idempotencyKey: 'k', traceparent, input: 7 }],
     [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', traceparent, input: null }],
     [[3, 9], { type: 3, id: 9 }],
-    [[4, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 4, announcement, secret: 's' }],
+    [[4, 1, [0, 1], 2, 3, 'o', true, 4, 's'], { type: 4, announcement, secret: 's' }],
     [[5, 9, 2], { type: 5, id: 9, version: 2 }],
     [[6, 9, 'limit', null], { type: 6, id: 9, name: 'limit', length: null }],
   ])('names the fields of the request %j, and writes them back', (fields, named) => {

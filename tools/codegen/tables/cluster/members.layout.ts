@@ -4,6 +4,8 @@ import { ascii, boolean32, chosen64, group, i32, i64, message } from '../../sbe-
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 
 const SENDER = i32.about('The sender.');
+const BUILD = ascii.about('The release and its commit. It is empty if that is unknown.');
+const NEWEST_LEVEL = i32.about('The highest engine level of that build, or 0.');
 const ENDPOINTS = ascii.about('As in aeron.cluster.member.endpoints.');
 
 export const memberConfiguration = message(
@@ -62,6 +64,8 @@ export const memberResponse = message(
       isLeader: boolean32.at(20),
       isReachable: boolean32.at(24),
       isInStep: boolean32.at(28),
+      newestLevel: NEWEST_LEVEL.at(32),
+      build: BUILD,
     }),
     text: ascii,
   },
@@ -86,4 +90,12 @@ export const memberJoinRequest = message(
     endpoints: ENDPOINTS,
   },
   { doc: 'A new member asks any ingress to be added. It gets a MemberConfiguration on its consensus channel.' },
+);
+
+export const memberBuild = message(
+  cluster,
+  1014,
+  'MemberBuild',
+  { memberId: SENDER.at(0), newestLevel: NEWEST_LEVEL.at(4), build: BUILD },
+  { doc: 'A member tells its leader which code it runs, so that an operator can see that. It decides nothing.' },
 );

@@ -12,6 +12,7 @@ import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/clus
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { ENGINE } from '../../config/engine.ts';
 import { policyDifference } from '../../config/member-policy.ts';
 import { memberLike } from '../../consensus/addresses.ts';
 import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
@@ -47,6 +48,10 @@ const OUTCOME_TIMEOUT_NS = 3e9;
 const JOIN_TIMEOUT_NS = 2e9;
 /** A follower may be late for a moment. So a change is refused only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
+/** The message can be lost, so a follower repeats it. */
+const BUILD_INTERVAL_NS = 5e9;
+const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
+const UNKNOWN_BUILD = { build: '', newestLevel: 0 };
 const ELECTING = 'the cluster elects a leader';
 const NEEDS_LEADER = 'A change needs a leader. If a majority is lost for good, see force-new-cluster';
 const NO_LEADER = { leaderId: NULL_VALUE, idsInStep: [] };
@@ -83,6 +88,9 @@ export class MemberChanges {
   readonly #pending = new Map<number, PendingRequest>();
   /** The requests for which the leader waits for followers. */
   readonly #attempts = new Map<string, Attempt>();
+  readonly #builds = new Map<number, typeof UNKNOWN_BUILD>();
+  /** When this member last told a leader its build. */
+  #told = { leadershipTermId: NULL_VALUE, atNs: 0 };
   #retryAtNs = 0;
 
   constructor(dependencies: SessionDependencies, peers: Peers, maintenance: Maintenance, progresses: MemberProgresses) {
@@ -99,6 +107,7 @@ export class MemberChanges {
 
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
+    this.#tellBuild(nowNs);
     if (nowNs < this.#retryAtNs) {
       return;
     }
@@ -168,6 +177,11 @@ export class MemberChanges {
 
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ChangeMessage, { identity }: Origin): void {
+    if (message.type === 'MemberBuild') {
+      const { build, memberId, newestLevel } = message;
+      this.#builds.set(memberId, BUILD_PATTERN.test(build) ? { build, newestLevel } : UNKNOWN_BUILD);
+      return;
+    }
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
       const { code, states, targetId, text } = message;
@@ -273,6 +287,22 @@ export class MemberChanges {
   }
 
   /** A follower hears only its leader, so it leaves out the members that it does not hear. */
+  #tellBuild(nowNs: number): void {
+    const { roster, view } = this.#dependencies;
+    const { leadershipTermId } = view;
+    const isDue = leadershipTermId !== this.#told.leadershipTermId || nowNs >= this.#told.atNs + BUILD_INTERVAL_NS;
+    if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
+      const { build, newestLevel } = ENGINE;
+      this.#told = { leadershipTermId, atNs: nowNs };
+      this.#peers.links.send(view.leaderMemberId, {
+        type: 'MemberBuild',
+        memberId: roster.memberId,
+        build,
+        newestLevel,
+      });
+    }
+  }
+
   #states(): MemberState[] {
     const { config, platform, roster, view } = this.#dependencies;
     const { commitPosition, followerIdsInStep, leaderMemberId, role } = view;
@@ -287,8 +317,11 @@ export class MemberChanges {
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
+      const { build, newestLevel } = isSelf ? ENGINE : (this.#builds.get(id) ?? UNKNOWN_BUILD);
       return {
         id,
+        build,
+        newestLevel,
         isLeader,
         isReachable,
         isInStep,

@@ -6,6 +6,7 @@ import { PeerReader } from '@aeron/client/internal';
 import { ControlledAction, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
+  type MemberBuildFields,
   type MemberConfigurationFields,
   type MemberRequestFields,
   type MemberResponseFields,
@@ -39,6 +40,7 @@ export type BackupMessage = { [Name in BackupName]: ClusterMessageFields<Name> &
 export type ConfigurationMessage = MemberConfigurationFields & { readonly type: 'MemberConfiguration' };
 
 export type ChangeMessage =
+  | (MemberBuildFields & { readonly type: 'MemberBuild' })
   | (MemberRequestFields & { readonly type: 'MemberRequest' })
   | (MemberResponseFields & { readonly type: 'MemberResponse' });
 
@@ -98,6 +100,7 @@ const ROUTES: Readonly<Record<Message['type'], Route>> = {
   ServiceDigest: { owner: 'digests', sender: 'memberId' },
   NoServiceDigest: { owner: 'digests', sender: 'memberId' },
   MemberConfiguration: { owner: 'configurations' },
+  MemberBuild: { owner: 'changes', sender: 'memberId' },
   MemberRequest: { owner: 'changes', sender: 'memberId' },
   MemberResponse: { owner: 'changes', sender: 'memberId' },
   BackupQuery: { owner: 'backups' },

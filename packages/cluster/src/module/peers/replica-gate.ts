@@ -35,6 +35,7 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
   'ServiceDigest',
   'NoServiceDigest',
   'MemberRequest',
+  'MemberBuild',
 ]);
 
 export class ReplicaGate {

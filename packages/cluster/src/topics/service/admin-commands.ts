@@ -12,85 +12,93 @@ import { SharedWork } from './shared-work.ts';
 /** Each topic has files, so one entry of the log deletes only so many. */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
-export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss'}`> = {
-  'aeron.grant'({ topics: { grants }, requireRoom }, grant) {
-    const earlier = grants.rightsOf(grant.caller, grant.topics);
-    if (grant.rights.length === 0) {
-      reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_RIGHTS}`);
-    }
-    if (earlier.length === 0) {
-      requireRoom('grants', { identity: undefined, used: grants.count, limit: POOLS.grants.limit });
-    }
-    const rights = TOPIC_RIGHTS.filter((right) => earlier.includes(right) || grant.rights.includes(right));
-    return () => grants.set({ ...grant, rights });
-  },
+export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdLevel'}`> =
+  {
+    'aeron.holdLevel'({ topics: { scalars } }, { isHeld }) {
+      return () => {
+        scalars.isLevelHeld = isHeld;
+        return scalars.engineLevel;
+      };
+    },
 
-  'aeron.revoke'({ topics }, grant) {
-    const earlier = topics.grants.rightsOf(grant.caller, grant.topics);
-    const rights = earlier.filter((right) => !grant.rights.includes(right));
-    // An operator who has mistyped a name must not believe that a right has gone.
-    if (rights.length === earlier.length) {
-      const facts = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
-      reject('INVALID_INPUT', `there is no such grant: ${facts}. Name it as aeron-topics grants shows it`);
-    }
-    return () => {
-      topics.grants.set({ ...grant, rights });
-      topics.onRightsChange();
-    };
-  },
-
-  'aeron.removeCaller'(call, { caller, heir, isForced }) {
-    const {
-      guard,
-      state,
-      topics,
-      moment: { nowMs },
-    } = call;
-    if (caller === guard.caller || caller === heir || caller === EVERY_CALLER || heir === EVERY_CALLER) {
-      const rule = 'the caller to remove must be one key, and differ from your own and from the heir';
-      reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${heir} ownName=${guard.caller}`);
-    }
-    const all = [...topics.all.values()];
-    const owned = all.filter(({ owner }) => owner === caller);
-    if (heir === null && !isForced) {
-      requireUnusedByOthers(topics, caller);
-    }
-    return () => {
-      const consumerCount = topics.holdings.consumerNames.amountOf(caller);
-      const grantCount = takeRights(topics, caller);
-      const removed = heir === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
-      if (heir === null) {
-        deleteHoldings(topics, caller, removed, nowMs);
-      } else {
-        all.forEach((topic) => void topics.passOn(topic, caller, heir));
+    'aeron.grant'({ topics: { grants }, requireRoom }, grant) {
+      const earlier = grants.rightsOf(grant.caller, grant.topics);
+      if (grant.rights.length === 0) {
+        reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_RIGHTS}`);
       }
-      leaveRemainingTopics(call, caller, heir);
-      topics.holdings.forgetDeleted(({ owner }) => owner === caller);
-      state.keys.delete({ owner: caller });
-      state.callers.forget(caller);
-      const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
-      return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
-    };
-  },
+      if (earlier.length === 0) {
+        requireRoom('grants', { identity: undefined, used: grants.count, limit: POOLS.grants.limit });
+      }
+      const rights = TOPIC_RIGHTS.filter((right) => earlier.includes(right) || grant.rights.includes(right));
+      return () => grants.set({ ...grant, rights });
+    },
 
-  'aeron.acceptLoss'(call, { topic: name, loss }) {
-    const { topics } = call;
-    const topic = topics.get(name);
-    if (!topic.log.covers(loss)) {
-      const facts = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
-      reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${facts}. Verify it again`);
-    }
-    return () => {
-      topic.log.giveUp(loss);
-      for (const consumer of rootOf(topic).consumers.values()) {
-        if (consumer.kind === 'shared') {
-          new SharedWork(call, consumer).onMove();
+    'aeron.revoke'({ topics }, grant) {
+      const earlier = topics.grants.rightsOf(grant.caller, grant.topics);
+      const rights = earlier.filter((right) => !grant.rights.includes(right));
+      // An operator who has mistyped a name must not believe that a right has gone.
+      if (rights.length === earlier.length) {
+        const facts = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
+        reject('INVALID_INPUT', `there is no such grant: ${facts}. Name it as aeron-topics grants shows it`);
+      }
+      return () => {
+        topics.grants.set({ ...grant, rights });
+        topics.onRightsChange();
+      };
+    },
+
+    'aeron.removeCaller'(call, { caller, heir, isForced }) {
+      const {
+        guard,
+        state,
+        topics,
+        moment: { nowMs },
+      } = call;
+      if (caller === guard.caller || caller === heir || caller === EVERY_CALLER || heir === EVERY_CALLER) {
+        const rule = 'the caller to remove must be one key, and differ from your own and from the heir';
+        reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${heir} ownName=${guard.caller}`);
+      }
+      const all = [...topics.all.values()];
+      const owned = all.filter(({ owner }) => owner === caller);
+      if (heir === null && !isForced) {
+        requireUnusedByOthers(topics, caller);
+      }
+      return () => {
+        const consumerCount = topics.holdings.consumerNames.amountOf(caller);
+        const grantCount = takeRights(topics, caller);
+        const removed = heir === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
+        if (heir === null) {
+          deleteHoldings(topics, caller, removed, nowMs);
+        } else {
+          all.forEach((topic) => void topics.passOn(topic, caller, heir));
         }
+        leaveRemainingTopics(call, caller, heir);
+        topics.holdings.forgetDeleted(({ owner }) => owner === caller);
+        state.keys.delete({ owner: caller });
+        state.callers.forget(caller);
+        const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
+        return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
+      };
+    },
+
+    'aeron.acceptLoss'(call, { topic: name, loss }) {
+      const { topics } = call;
+      const topic = topics.get(name);
+      if (!topic.log.covers(loss)) {
+        const facts = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
+        reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${facts}. Verify it again`);
       }
-      topics.onProgress(topic, call.moment.nowMs);
-    };
-  },
-};
+      return () => {
+        topic.log.giveUp(loss);
+        for (const consumer of rootOf(topic).consumers.values()) {
+          if (consumer.kind === 'shared') {
+            new SharedWork(call, consumer).onMove();
+          }
+        }
+        topics.onProgress(topic, call.moment.nowMs);
+      };
+    },
+  };
 
 /** @throws Rejection INVALID_INPUT. */
 function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {

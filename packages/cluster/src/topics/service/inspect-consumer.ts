@@ -102,7 +102,7 @@ function listedOf({ deliveries }: SharedConsumer, row: number, nowMs: number): L
     state: STATES[state[row]] ?? (isWaiting ? 'retry' : 'ready'),
     deliveryCount: deliveryCount[row],
     lastError:
-      deliveries.dying.get(id[row])?.error ?? deliveries.errorOf(row) ?? (isLost ? 'its worker was lost' : null),
+      (deliveries.dying.get(id[row])?.error ?? deliveries.errorOf(row)) || (isLost ? 'its worker was lost' : null),
     nextAttemptMs: isWaiting ? mark[row] : null,
     instance: state[row] === HELD ? (deliveries.workers.leases.get(mark[row])?.instance.id ?? null) : null,
   };

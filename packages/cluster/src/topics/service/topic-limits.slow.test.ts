@@ -76,7 +76,7 @@ function start(
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
   const logNotes = (): void => {
     for (let note = notes.shift(); note !== undefined; note = notes.shift()) {
       requests.onMessage(undefined, decode(note));
@@ -643,6 +643,7 @@ it('a command makes only those pools grow that its row names', () => {
     'aeron.dropConsumer': () => OF,
     'aeron.grant': () => grant,
     'aeron.revoke': () => grant,
+    'aeron.holdLevel': () => ({ isHeld: true }),
     'aeron.removeCaller': () => ({ caller: 'eve', heir: null, isForced: false }),
     'aeron.acceptLoss': () => ({ topic: 't', loss: emptyLossOf(state.topics.get('t')) }),
     'aeron.delete': () => ({ topic: 't' }),

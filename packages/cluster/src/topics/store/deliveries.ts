@@ -67,7 +67,6 @@ const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 const KEPT_WAIT_MS = 10_000;
 /** What is kept of the error of a dying message while memory is scarce. */
 const SHORT_ERROR_LENGTH = 200;
-const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
 
 export interface Circumstances {
   readonly policy: RetryPolicy;
@@ -539,7 +538,7 @@ export class Deliveries {
     const { mark, flags } = this.table.columns;
     this.takeOut(row);
     if (flags[row] & IS_ON_TRIAL) {
-      this.#charge(row, { reason: 'lost', error: LOST_ERROR, next: null }, circumstances);
+      this.#charge(row, { reason: 'lost', error: '', next: null }, circumstances);
     } else {
       flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_SUSPECT : 0;
       this.put(row, -mark[row], circumstances.nowMs);

@@ -35,6 +35,9 @@ const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 export type TopicFiles = WrittenFiles & ReadFiles;
 
 export interface TopicScalars {
+  /** A rule that has changed since the first release asks this. */
+  readonly engineLevel: number;
+  isLevelHeld: boolean;
   readonly memberSecret: string;
   readonly diskLength: number;
   readonly reserveLength: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the log that this member has the code of the next version. Only the leader's `cluster.offer` reaches the log,
- * so each member opens a client session for it. The session stays open until that version has begun.
+ * Tells the log that this member has the code of the next version or engine level. Only the leader's `cluster.offer`
+ * reaches the log, so each member opens a client session for it. The session stays open until both have begun.
  */
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
@@ -130,10 +130,10 @@ export class Announcer {
     return workCount;
   }
 
-  #report({ version }: NextVersion, cause: unknown): void {
+  #report({ version, engineLevel }: NextVersion, cause: unknown): void {
     if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
-      const text = `this member can't announce its code, and keeps trying: version=${version}: ${messageOf(cause)}`;
+      const text = `this member can't announce its code, and keeps trying: version=${version} engineLevel=${engineLevel}: ${messageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
     }
   }

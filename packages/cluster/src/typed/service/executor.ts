@@ -438,7 +438,7 @@ export class Executor implements TopicHost {
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    const outcome = { code, message: `the service refuses the call with ${code}`, data: frozen };
+    const outcome = { code, message: '', data: frozen }; // it is stored, so `failureText` adds the text at the edge
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
 

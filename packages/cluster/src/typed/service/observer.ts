@@ -54,6 +54,8 @@ export const SERVICE_METRICS = {
   used: ['gauge', 'How much of a limit is used. Where each caller has a share, by the caller that is nearest to it.'],
   limit: ['gauge', 'How much may be used.'],
   version: ['gauge', 'The version whose rules apply.'],
+  engine_level: ['gauge', 'The level of the built-in rules that applies.'],
+  engine_level_held: ['gauge', 'It is 1 while an operator keeps that level from rising.'],
 } as const;
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
@@ -281,6 +283,8 @@ export class Observer {
     const { scalars, tables } = this.#state;
     const rules = this.#requests.rules;
     yield ['version', scalars.version];
+    yield ['engine_level', scalars.engineLevel];
+    yield ['engine_level_held', Number(scalars.isLevelHeld)];
     for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
       let count = 0;
       for (const [index, endS] of BUCKET_ENDS_S.entries()) {

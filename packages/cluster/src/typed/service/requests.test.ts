@@ -79,7 +79,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29, 1]);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
@@ -151,9 +151,9 @@ describe('the service', () => {
   });
 
   it('takes its first version from no client', () => {
-    const forged = ['mine', ''].map((secret) => [4, 0, [0], 0, 7, 'code', false, secret]);
+    const forged = ['mine', ''].map((secret) => [4, 0, [0], 0, 7, 'code', false, 0, secret]);
     const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
-    send([4, 0, [0], 1, 2, 'code', false, 'mine']);
+    send([4, 0, [0], 1, 2, 'code', false, 0, 'mine']);
     expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
@@ -170,12 +170,12 @@ describe('the service', () => {
 
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
-    send([4, 0, [0], 1, 2, 'code', false, 'secret'], 'mallory');
-    send([4, 0, [0, 1, 2], 0, 2, 'code', false, 'mine']);
-    send([4, 0, [0], 1, 2, 'code', false, 'mine']);
+    send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'mallory');
+    send([4, 0, [0, 1, 2], 0, 2, 'code', false, 0, 'mine']);
+    send([4, 0, [0], 1, 2, 'code', false, 0, 'mine']);
     send([4, 0, [0], 1, 2, 'code']);
     expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([4, 0, [0], 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
+    expect(() => send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'member')).toThrow('lacks the rules');
   });
 });
 
@@ -320,7 +320,7 @@ describe('the members', () => {
     const codes = [
       send([2, 1, 'pid']),
       send([2, 2, 'bug']),
-      send([4, 0, [0], 1, 2, 'code', false, 'guess'], 'mallory'),
+      send([4, 0, [0], 1, 2, 'code', false, 0, 'guess'], 'mallory'),
     ];
     expect([codes.map((each) => each?.[1]), compared]).toEqual([[null, 'HANDLER_FAILED', undefined], []]);
   });

@@ -50,6 +50,7 @@ import {
   type SetLimit,
   STATUS,
 } from '@aeron/services/internal';
+import { requireLevel } from '../../config/engine.ts';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import {
   type Execution,
@@ -81,7 +82,7 @@ import type { Caller, ServiceState } from '../state/service-state.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { forgotten, INVALID_MESSAGE, Screening } from './screening.ts';
 import { onTimerEvent, setDiskLevel } from './timers.ts';
-import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
+import { agreedLevel, isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
 const COMMANDS_OF_WORK = 2;
@@ -112,7 +113,7 @@ export interface RequestListener {
   run(call: Call, execute: () => Execution): Execution;
   /** The same for a query about topics. The outcome is undefined while it waits. */
   runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
-  /** A version has begun, or its migration has failed. */
+  /** A version or an engine level has begun, a migration has failed, or the level was held or released. */
   onSwitch(isUpgrade: boolean): void;
   /** Messages were given up. Backups and repairs ask for them until a snapshot says so. */
   onLoss?(): void;
@@ -279,6 +280,8 @@ export class Requests {
     const { scalars, tables } = this.#state;
     if (first !== undefined && scalars.version === 0) {
       const { version, outline, secret } = first;
+      requireLevel(this.#state.engine, first.engineLevel);
+      scalars.engineLevel = first.engineLevel;
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
       scalars.memberSecret = secret;
       scalars.heapLength = first.heapLength;
@@ -425,6 +428,8 @@ export class Requests {
     const execution = applyBuiltIn(this.#dependencies, session, name, command);
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
       this.#listener.onLoss?.();
+    } else if (name === 'aeron.holdLevel' && execution.outcome.code === null) {
+      this.#listener.onSwitch(false);
     } else if (name === 'aeron.delete' || name === 'aeron.removeCaller') {
       createServiceTopics(this.#state.topics, this.#dependencies.executor);
     }
@@ -470,8 +475,9 @@ export class Requests {
   }
 
   #onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
-    const { memberId, fromVersion, version, needsActivation } = announcement;
+    const { memberId, fromVersion, version, needsActivation, engineLevel } = announcement;
     const { announcements, scalars } = this.#state;
+    const hasVersion = fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
     if (session.keyRole === 'replica') {
       return; // a standby announces too, but an upgrade does not wait for it
     }
@@ -483,13 +489,26 @@ export class Requests {
       this.#cluster.asQuery(() =>
         this.#cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${facts}`),
       );
-    } else if (version === NO_VERSION.version) {
-      announcements.delete(memberId);
-    } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
-      announcements.set(memberId, { sessionId: session.id, announcement });
-      if (!needsActivation && isAgreed(announcement, this.#announced())) {
+    } else if (hasVersion || engineLevel > scalars.engineLevel) {
+      const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, engineLevel };
+      announcements.set(memberId, { sessionId: session.id, announcement: kept });
+      this.#raiseLevel(kept);
+      if (hasVersion && !needsActivation && isAgreed(announcement, this.#announced())) {
         this.#upgrade(announcement, () => undefined);
       }
+    } else {
+      announcements.delete(memberId);
+    }
+  }
+
+  #raiseLevel(latest: Announcement): void {
+    const { announcements, engine, scalars } = this.#state;
+    const all = Array.from(announcements.values(), ({ announcement }) => announcement);
+    const level = agreedLevel(latest, all);
+    if (level > scalars.engineLevel && !scalars.isLevelHeld) {
+      requireLevel(engine, level);
+      scalars.engineLevel = level;
+      this.#listener.onSwitch(true);
     }
   }
 
@@ -536,8 +555,10 @@ export class Requests {
     return this.#replies.track(checkRequest(this.#dependencies, session, name, true), 'of a permission').outcome;
   }
 
+  /** The announcements of a version of the service. */
   #announced(): Announcement[] {
-    return Array.from(this.#state.announcements.values(), ({ announcement }) => announcement);
+    const all = Array.from(this.#state.announcements.values(), ({ announcement }) => announcement);
+    return all.filter(({ version }) => version !== NO_VERSION.version);
   }
 
   #upgrade({ version, outline }: Announcement, onEnd: (outcome: Outcome) => void): void {
@@ -584,6 +605,8 @@ export class Requests {
       version: scalars.version,
       readyMembers: this.#announced().map(({ memberId, version }) => ({ memberId, version })),
       failedVersion: scalars.failedVersion,
+      engineLevel: scalars.engineLevel,
+      isLevelHeld: scalars.isLevelHeld,
       checkpoint: checkpointOf(this.#state),
       tableMemoryUsed: this.#state.tableMemoryUsed,
       memoryLimits: memoryLimitsOf(this.rules),

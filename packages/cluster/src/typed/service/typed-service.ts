@@ -14,6 +14,7 @@ import {
   type Rules,
 } from '@aeron/services/internal';
 import { directorySettings } from '../../config/directory-settings.ts';
+import type { Engine } from '../../config/engine.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { ServiceState } from '../state/service-state.ts';
@@ -39,6 +40,9 @@ const reserveSetting = settingsTable({ storageReserveLength: directorySettings.r
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
   readonly rules: (cluster: Cluster) => Rules;
+  /** Only our own tests set these two: the levels of another build, and a look at the state after each entry. */
+  readonly engine?: (cluster: Cluster) => Engine;
+  readonly onEntry?: (state: ServiceState, cluster: Cluster) => void;
   /** Only simulations set it. It sees the tables after each command, timer and migration. */
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
 }
@@ -66,7 +70,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     const announcer = new Announcer(cluster, state, options);
     /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
     const planWork = (needsSnapshot: boolean): void => {
-      const next = nextVersion(rules, state.scalars.version, state.scalars.failedVersion);
+      const next = nextVersion(rules, state);
       let requestAtNs = Number.NEGATIVE_INFINITY;
       isSnapshotDue ||= needsSnapshot;
       service.doBackgroundWork = (nowNs) => {
@@ -92,6 +96,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
         cluster.addToDigest(state.scalars.resultHash);
+        options.onEntry?.(state, cluster);
         record.onEntry(state.scalars.resultHash);
         observer.onChange();
         if (service.doBackgroundWork === undefined && announcer.isListed) {
@@ -112,7 +117,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     async onStart(given, snapshot) {
       cluster = given;
       rules = options.rules(cluster);
-      state = new ServiceState(cluster.files);
+      state = new ServiceState(cluster.files, options.engine?.(cluster));
       isSnapshotDue = false;
       if (snapshot !== undefined) {
         await state.load(snapshot, ({ version, outline }) =>
@@ -136,7 +141,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       requests.onNewTerm();
       requests.onNewLeader();
       if (state.scalars.version === 0) {
-        offerFirstVersion(cluster, rules);
+        offerFirstVersion(cluster, rules, state.engine);
       }
     },
     onTakeSnapshot() {
@@ -153,7 +158,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   return service;
 }
 
-function offerFirstVersion(cluster: Cluster, rules: Rules): void {
+function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void {
   const { host, files } = cluster.aeron.platform;
   const { config, environment, properties } = cluster.context;
   const { storageReserveLength } = resolveSettings(reserveSetting, { environment, properties });
@@ -165,6 +170,7 @@ function offerFirstVersion(cluster: Cluster, rules: Rules): void {
     heapLength: host.heapLength,
     diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
     reserveLength: storageReserveLength || USUAL_RESERVE_LENGTH,
+    engineLevel: engine.newestLevel,
   };
   cluster.offerOwn(encode(firstVersionFields(first)));
 }

@@ -2,24 +2,43 @@
 /** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
 import { AgentTerminationError } from '@aeron/core';
 import { type Announcement, outlineDifferences, outlineOf, type Rules, versionsOf } from '@aeron/services/internal';
+import type { ServiceState } from '../state/service-state.ts';
 
-/** The version that a member announces. */
+/** The version and the engine level that a member announces. Either is 0 if its code has none that is newer. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;
   readonly outline: string;
   readonly needsActivation: boolean;
+  readonly engineLevel: number;
 }
 
 /** A member that was rolled back announces this, which withdraws what it has announced before. */
-export const NO_VERSION: NextVersion = { fromVersion: 0, version: 0, outline: 'none', needsActivation: false };
+export const NO_VERSION: NextVersion = {
+  fromVersion: 0,
+  version: 0,
+  outline: 'none',
+  needsActivation: false,
+  engineLevel: 0,
+};
 
 /** @returns undefined if this code has nothing newer that can begin. */
-export function nextVersion(newest: Rules, fromVersion: number, failedVersion: number): NextVersion | undefined {
+export function nextVersion(newest: Rules, { engine, scalars }: ServiceState): NextVersion | undefined {
+  const { version: fromVersion, failedVersion, isLevelHeld } = scalars;
+  const engineLevel = isLevelHeld || engine.newestLevel <= scalars.engineLevel ? 0 : engine.newestLevel;
   const next = versionsOf(newest).find(({ version }) => version > fromVersion);
-  return next === undefined || next.version <= failedVersion
-    ? undefined
-    : { fromVersion, version: next.version, outline: outlineOf(next), needsActivation: next.needsActivation };
+  if (next === undefined || next.version <= failedVersion) {
+    return engineLevel === 0 ? undefined : { ...NO_VERSION, engineLevel };
+  }
+  const { version, needsActivation } = next;
+  return { fromVersion, version, outline: outlineOf(next), needsActivation, engineLevel };
+}
+
+/** The highest engine level that all voters have announced; 0 if one has not, or if they disagree on who votes. */
+export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
+  const alike = all.filter((other) => other.voterIds.join() === voterIds.join());
+  const levels = voterIds.map((id) => alike.find(({ memberId }) => memberId === id)?.engineLevel ?? 0);
+  return levels.length === 0 ? 0 : Math.min(...levels);
 }
 
 /** An upgrade needs the same announcement from all voters that it names. It does not wait for a standby. */

@@ -21,6 +21,7 @@ import {
   type ServiceLimits,
   withLimitsInForce,
 } from '@aeron/services/internal';
+import { ENGINE, type Engine, requireLevel } from '../../config/engine.ts';
 import { DISK_OK, type DiskLevel } from '../../consensus/disk-levels.ts';
 import { Work } from '../../machine/budgets.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../../machine/idempotency-keys.ts';
@@ -48,7 +49,12 @@ export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state');
 
 export class ServiceState {
+  /** What this member can run. It is not replicated. */
+  readonly engine: Engine;
   readonly scalars = {
+    /** 0 until the first version has begun. It comes first in a snapshot, because it says how to read the rest. */
+    engineLevel: 0,
+    isLevelHeld: false,
     /** 0 until the first version has begun. */
     version: 0,
     /** The outline with which the version has begun. */
@@ -89,7 +95,8 @@ export class ServiceState {
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
 
-  constructor(files: TopicFiles) {
+  constructor(files: TopicFiles, engine = ENGINE) {
+    this.engine = engine;
     this.topics = new Topics(files, this.keys, this.scalars);
   }
 
@@ -159,7 +166,12 @@ export class ServiceState {
   #loaderOf([kind, detail = '', owners = []]: SectionName): RowLoader<never, never> {
     switch (kind) {
       case 'scalars':
-        return (name: string, value) => Object.assign(this.scalars, { [name]: value });
+        return (name: string, value) => {
+          if (name === 'engineLevel' && value !== 0) {
+            requireLevel(this.engine, value);
+          }
+          Object.assign(this.scalars, { [name]: value });
+        };
       case 'timers':
         return (timerId, [name, given]: StoredTimer) => {
           // The copy also detaches bytes from the piece of the snapshot.

@@ -287,6 +287,7 @@ describe('a snapshot', () => {
       version: 2,
       outline: 'o',
       needsActivation: true,
+      engineLevel: 0,
     };
     state.announcements.set(1, { sessionId: 9, announcement });
     state.earlyHellos.set(9, { type: 0, id: 3, protocolVersion: 1, secret: 42 });
@@ -296,7 +297,17 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['a9676d57ec8096f7', 'a9676d57ec8096f7']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['74e7645326112323', '74e7645326112323']);
+  });
+
+  it('ends the member, without a repair, if it has a later format or engine level', async () => {
+    const state = newState();
+    state.scalars.engineLevel = 99;
+    const refusal = (text: string) => ({ code: 'TERMINATED', message: expect.stringContaining(text) });
+    await expect(load(state.snapshot())).rejects.toMatchObject(refusal('engineLevel=99'));
+    await expect(load([Buffer.from('\x01\xaeaeron-typed-99', 'latin1')])).rejects.toMatchObject(
+      refusal('format=aeron-typed-99'),
+    );
   });
 
   it('is refused if it is cut off, or of another service', async () => {

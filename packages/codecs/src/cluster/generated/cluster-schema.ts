@@ -37,6 +37,7 @@ import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
 import { LeadershipTransferFlyweight } from './leadership-transfer.ts';
+import { MemberBuildFlyweight } from './member-build.ts';
 import { MemberConfigurationFlyweight } from './member-configuration.ts';
 import { MemberJoinRequestFlyweight } from './member-join-request.ts';
 import { MemberRequestFlyweight } from './member-request.ts';
@@ -178,6 +179,7 @@ export const CLUSTER_SCHEMA = {
     MemberRequest: { templateId: 1011, sinceVersion: 0, Flyweight: MemberRequestFlyweight },
     MemberResponse: { templateId: 1012, sinceVersion: 0, Flyweight: MemberResponseFlyweight },
     MemberJoinRequest: { templateId: 1013, sinceVersion: 0, Flyweight: MemberJoinRequestFlyweight },
+    MemberBuild: { templateId: 1014, sinceVersion: 0, Flyweight: MemberBuildFlyweight },
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
     ReleaseAnswers: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseAnswersFlyweight },

@@ -47,6 +47,7 @@ export * from './join-cluster.ts';
 export * from './join-log.ts';
 export * from './leadership-transfer.ts';
 export * from './mark-file-header.ts';
+export * from './member-build.ts';
 export * from './member-configuration.ts';
 export * from './member-join-request.ts';
 export * from './member-request.ts';

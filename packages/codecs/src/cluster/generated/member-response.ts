@@ -19,10 +19,10 @@ const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The empty groups and data behind the fixed fields of a MemberResponse. */
-const EMPTY_TAIL = Uint8Array.of(32, 0, 0, 0, 0, 0, 0, 0);
+const EMPTY_TAIL = Uint8Array.of(36, 0, 0, 0, 0, 0, 0, 0);
 
 /** The empty groups and data behind the fixed fields of an element of MemberResponseStates. */
-const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(4);
+const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of MemberResponseStates as a plain object. */
 export interface MemberResponseStatesFields {
@@ -32,6 +32,8 @@ export interface MemberResponseStatesFields {
   readonly isLeader: boolean;
   readonly isReachable: boolean;
   readonly isInStep: boolean;
+  readonly newestLevel: number;
+  readonly build: string;
 }
 
 /** The elements of `states` of a MemberResponse, one at a time. */
@@ -39,7 +41,7 @@ export class MemberResponseStates {
   buffer: AtomicBuffer = NO_BUFFER;
   /** Where the current element starts. */
   offset = 0;
-  actingBlockLength = 32;
+  actingBlockLength = 36;
   actingVersion = 17;
   /** Number of elements. */
   count = 0;
@@ -104,7 +106,8 @@ export class MemberResponseStates {
 
   /** Where the current element ends. */
   get #end(): number {
-    return this.offset + this.actingBlockLength;
+    const start = this.buildOffset;
+    return start + this.buffer.getInt32(start - 4);
   }
 
   /** Gives a view of each element, from the first. No cursor moves. */
@@ -171,6 +174,34 @@ export class MemberResponseStates {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
+  /** The highest engine level of that build, or 0. */
+  get newestLevel(): number {
+    return this.buffer.getInt32(this.offset + 32);
+  }
+
+  set newestLevel(value: number) {
+    this.buffer.putInt32(this.offset + 32, value);
+  }
+
+  /** Where the bytes of `build` start in the buffer. */
+  get buildOffset(): number {
+    return this.offset + this.actingBlockLength + 4;
+  }
+
+  get buildLength(): number {
+    return this.buffer.getInt32(this.buildOffset - 4);
+  }
+
+  /** The release and its commit. It is empty if that is unknown. */
+  get build(): string {
+    return this.buffer.getAscii(this.buildOffset, this.buildLength);
+  }
+
+  set build(value: string) {
+    const end = putAsciiData(this.buffer, this.buildOffset, value);
+    this.buffer.putUint8Array(end, MEMBER_RESPONSE_STATES_EMPTY_TAIL, 4);
+  }
+
   /** A copy, which stays valid when the buffer is used again. */
   toObject(): MemberResponseStatesFields {
     return {
@@ -180,6 +211,8 @@ export class MemberResponseStates {
       isLeader: this.isLeader,
       isReachable: this.isReachable,
       isInStep: this.isInStep,
+      newestLevel: this.newestLevel,
+      build: this.build,
     };
   }
 
@@ -191,6 +224,8 @@ export class MemberResponseStates {
     this.isLeader = values.isLeader;
     this.isReachable = values.isReachable;
     this.isInStep = values.isInStep;
+    this.newestLevel = values.newestLevel;
+    this.build = values.build;
     return this;
   }
 
@@ -201,10 +236,14 @@ export class MemberResponseStates {
     }
     const blockLength = buffer.view.getUint16(start, true);
     const count = buffer.view.getUint16(start + 2, true);
-    if (count > 0 && blockLength < 32) {
+    if (count > 0 && blockLength < 36) {
       return -1;
     }
-    const end = start + 4 + count * blockLength;
+    let end = start + 4;
+    for (let i = 0; i < count && end >= 0; i++) {
+      end += blockLength;
+      end = dataEnd(buffer, end, limit);
+    }
     return end > limit ? -1 : end;
   }
 }

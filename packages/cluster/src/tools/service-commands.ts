@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key.
+ * `set-limit`, `hold-level` and `release-level`. The tool is a client of the typed service, through the media driver of
+ * the member, and so has its key.
  */
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/services/internal';
@@ -13,6 +14,33 @@ import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 const SHORT_TERM = 'term-length=64k';
 
 export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: readonly string[]): Promise<number> {
+  const { signal } = call;
+  return withService(call, 'setLimit', async (calls) => {
+    const { memoryLimits, diskLimits, tableMemoryUsed } = await setLimit(
+      calls,
+      name,
+      size === 'default' ? null : size,
+      { signal },
+    );
+    const limits = { ...memoryLimits, tableMemoryUsed, ...diskLimits };
+    const { option } = neededHeap(memoryLimits);
+    call.print(
+      `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
+      { ...limits, heapOption: option },
+    );
+  });
+}
+
+export function holdLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
+  return withService(call, 'admin.holdLevel', async (calls) => {
+    const level = await calls.command('aeron.holdLevel', undefined, { isHeld }, { signal: call.signal });
+    const future = isHeld ? 'stays until release-level' : 'rises when all voters can run a higher one';
+    call.print(`the engine level is ${level}, and ${future}`, { level, isHeld });
+  });
+}
+
+/** @param method does the same in a program. */
+function withService(call: ClusterToolCall, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
   const { platform, signal } = call;
   return withNode(call, async (node) => {
     const membership = await queryMembers(call, node);
@@ -35,20 +63,7 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
       });
       const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
       const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));
-      const { memoryLimits, diskLimits, tableMemoryUsed } = await setLimit(
-        calls,
-        name,
-        size === 'default' ? null : size,
-        {
-          signal,
-        },
-      );
-      const limits = { ...memoryLimits, tableMemoryUsed, ...diskLimits };
-      const { option } = neededHeap(memoryLimits);
-      call.print(
-        `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
-        { ...limits, heapOption: option },
-      );
+      await use(calls);
       return EXIT_SUCCESS;
     } catch (error) {
       if (error instanceof CallError) {
@@ -57,7 +72,7 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
       if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
         return fail(
           call,
-          'the cluster has an authenticator, and the tool has no credentials. Call setLimit of a client',
+          `the cluster has an authenticator, and the tool has no credentials. Call ${method} of a client`,
         );
       }
       throw error;
