@@ -104,6 +104,7 @@ const NIGHTLY_STEPS = [
   ['chaos-topics', 'npm run chaos -- --workload topics --minutes 10'],
   ['chaos-gateways', 'npm run chaos -- --workload gateways --minutes 10'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
+  ['upgrade', 'npm run upgrade'],
   ['soak', 'npm run soak -- --minutes 10'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 

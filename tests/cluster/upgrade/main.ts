@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A rolling upgrade of three real members under the load of the checker: forwards with the level held, backwards, and
+ * forwards again with a kill in the middle. Clients of both builds use both transports, and no call may fail.
+ *
+ * It goes from this build to a test build. With a folder in which the last release is installed as its argument, it
+ * starts from that release instead.
+ */
+import { deepStrictEqual, match } from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { SeededRandom } from '@aeron/core/testing';
+import type * as topics from '@aeron/topics';
+import { ENGINE } from '../../../packages/cluster/src/config/engine.ts';
+import { Child } from '../../support/child.ts';
+import { freeAddress } from '../../support/ports.ts';
+import { requireCorrect } from '../../support/topics/checker.ts';
+import type { WorkloadClient } from '../../support/topics/program.ts';
+import { connectThroughTunnel, crash } from '../../support/topics/thin-clients.ts';
+import { TopicWorkload } from '../../support/topics/workload.ts';
+import { until } from '../../support/until.ts';
+import { installTestBuild, NEW_HEADER } from './test-build.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..', '..');
+const NEW_LEVEL = ENGINE.newestLevel + 1;
+const PROBE_PAUSE_MS = 20;
+/** A member runs for this long before the next one is restarted. */
+const CALM_MS = 3000;
+const PLAN = {
+  topics: [{ name: 'endless' }, { name: 'aged', maxAge: 10_000 }],
+  programCount: 3,
+  maxLifeMs: 30_000,
+  maxPauseMs: 1000,
+  deadlineMs: 4000,
+};
+
+const folders = { old: resolve(process.argv[2] ?? ROOT), new: installTestBuild(ROOT, NEW_LEVEL) };
+type Build = keyof typeof folders;
+const KINDS = (['old', 'new'] as const).flatMap((build) => (['udp', 'thin'] as const).map((way) => ({ build, way })));
+const pathOf = (build: Build, file: string) => join(folders[build], 'node_modules', '@aeron', 'topics', 'dist', file);
+
+const directory = mkdtempSync(join(tmpdir(), 'aeron-upgrade-'));
+const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+const members = peers.map((_, id) => start(id, 'old'));
+process.on('exit', (status) => {
+  for (const [id, member] of status === 0 ? [] : members.entries()) {
+    member.signal('SIGKILL');
+    console.error(`Member ${id} has its data in ${directory}, and has printed:\n${member.stderr}`);
+  }
+});
+
+const operator = (await connect({ build: 'old', way: 'udp' })) as topics.TopicClient;
+const oldLevel = await operator.admin.holdLevel(true);
+let connectCount = 0;
+const workload = new TopicWorkload(
+  {
+    random: new SeededRandom(1),
+    nowMs: Date.now,
+    sleep: (durationMs) => delay(durationMs),
+    note: () => undefined,
+    connect: () => connect(KINDS[connectCount++ % KINDS.length] as (typeof KINDS)[0]),
+    crash,
+  },
+  PLAN,
+);
+const longestMs = { udp: 0, thin: 0 };
+let isProbing = true;
+await workload.start();
+const probes = KINDS.map(probe);
+
+await roll('new');
+await expectLevel(oldLevel, undefined);
+await roll('old');
+await operator.admin.holdLevel(false);
+await restart(0, 'new', 'SIGTERM');
+await restart(1, 'new', 'SIGKILL');
+await expectLevel(oldLevel, undefined);
+await restart(2, 'new', 'SIGTERM');
+await until(async () => (await operator.status()).engineLevel === NEW_LEVEL, 'the level has risen');
+await expectLevel(NEW_LEVEL, 'new');
+
+await stop(0, 'SIGTERM');
+match((await start(0, 'old').ended).stderr, /too old for the engine level/);
+await restart(0, 'new', 'SIGTERM');
+
+isProbing = false;
+const probeCounts = await Promise.all(probes);
+await workload.finish(120_000);
+requireCorrect(workload.history);
+await Promise.all(peers.map((_, id) => stop(id, 'SIGTERM')));
+rmSync(directory, { recursive: true });
+console.log(`publishes=${workload.confirmedCount} probes=${probeCounts}\n1 passed, 0 failed`);
+process.exit(0);
+
+function start(id: number, build: Build): Child {
+  const options = [`--self=${peers[id]}`, `--peers=${peers}`, `--directory=${directory}/${id}`];
+  return new Child(pathOf(build, 'bin/aeron-topics.js'), ['serve', ...options, `--gateway=${peers[id]}`]);
+}
+
+/** A member that diverges repairs itself, which would hide a rule that differs. */
+async function stop(id: number, signal: NodeJS.Signals): Promise<void> {
+  const member = members[id] as Child;
+  member.signal(signal);
+  const { code, stderr } = await member.ended;
+  if ((signal === 'SIGTERM' && code !== 0) || /diverge|other results|repaired:/i.test(stderr)) {
+    throw new Error(`a member has failed: id=${id} status=${code}\n${stderr}`);
+  }
+}
+
+async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClient> {
+  const library: typeof topics = await import(pathToFileURL(pathOf(build, 'index.js')).href);
+  const options = { errorHandler: () => undefined, connectTimeoutMs: 120_000 };
+  const ports = peers.map((peer) => Number(peer.split(':')[1]));
+  return way === 'udp'
+    ? library.connect({ ...options, peers })
+    : connectThroughTunnel(ports, (url) => library.connect({ ...options, url }));
+}
+
+/** Makes one call after the other. A failure, a gap or a repeat ends the run. */
+async function probe(kind: (typeof KINDS)[0]): Promise<number> {
+  const topic = await (await connect(kind)).topic(`probe-${kind.build}-${kind.way}`);
+  let count = 0;
+  for (; isProbing; await delay(PROBE_PAUSE_MS)) {
+    const startMs = performance.now();
+    deepStrictEqual((await topic.publish('probe')).offset, count++);
+    longestMs[kind.way] = Math.max(longestMs[kind.way], Math.round(performance.now() - startMs));
+  }
+  return count;
+}
+
+async function roll(build: Build): Promise<void> {
+  for (const id of peers.keys()) {
+    await restart(id, build, 'SIGTERM');
+  }
+}
+
+async function restart(id: number, build: Build, signal: NodeJS.Signals): Promise<void> {
+  await delay(CALM_MS);
+  const role = operator.cluster.session?.leaderMemberId === id ? 'leader' : 'follower';
+  Object.assign(longestMs, { udp: 0, thin: 0 });
+  await stop(id, signal);
+  const member = start(id, build);
+  members[id] = member;
+  await until(() => member.stdout.includes('is running'), `member ${id} runs`);
+  await until(async () => {
+    const all = await operator.cluster.members();
+    return all.every(({ isInStep }) => isInStep) && (all[id]?.build === 'test') === (build === 'new');
+  }, `member ${id} has caught up`);
+  console.log(`${signal} of the ${role} ${id}, to the ${build} build: longestCallMs=${JSON.stringify(longestMs)}`);
+}
+
+/** Buries a message, and looks at which rule has written its letter. */
+async function expectLevel(level: number, header: string | undefined): Promise<void> {
+  const topic = await operator.topic(`rule-${Date.now()}`);
+  const stopping = new AbortController();
+  const options = { maxDeliveries: 1, signal: stopping.signal, onError: () => undefined };
+  const working = topic.work('failing', options, () => Promise.reject(new Error('it fails on purpose')));
+  await topic.publish('doomed');
+  await until(async () => (await topic.consumers())[0]?.lagMessages === 0, 'the message is a dead letter');
+  stopping.abort();
+  await working;
+  const { headers } = (await topic.deadLetters('failing').last()) ?? {};
+  const { engineLevel } = await operator.status();
+  deepStrictEqual([engineLevel, headers?.['aeron-reason'], headers?.[NEW_HEADER]], [level, 'failed', header]);
+}

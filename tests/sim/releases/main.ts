@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `npm run script -- tests/sim/releases/main.ts record` writes the data of the newest engine level. Do that only while
+ * no release has this level. `replay` starts a member from that data.
+ */
+import { writeFileSync } from 'node:fs';
+import { ENGINE } from '@aeron/cluster/config/engine';
+import { replicatedConstants } from './constants.ts';
+import { record, replay } from './recording.ts';
+
+const [, , command] = process.argv;
+const stem = `tests/sim/releases/data/level-${ENGINE.newestLevel}`;
+
+if (command === 'record') {
+  writeFileSync(`${stem}.txt`, `${replicatedConstants('.').join('\n')}\n`);
+  await record(`${stem}.json.br`);
+} else if (command === 'replay') {
+  await replay(`${stem}.json.br`, 'killed');
+} else {
+  throw new Error(`expected record or replay: command=${command}`);
+}

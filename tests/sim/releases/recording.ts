@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The data directories and the backup of a release, and the results that any later code must get from them. They are
+ * written and read on simulated disks, which have the same files as real ones, and a clock that we can set.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path/posix';
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import type { SimulatedCluster } from '@aeron/cluster/testing';
+import type { TypedServiceOptions } from '@aeron/cluster/typed/service/typed-service';
+import type { ServiceState } from '@aeron/cluster/typed/state/service-state';
+import { ADVICE } from './constants.ts';
+import { loseMessage, shop, shopV1, useEverything, viewOf } from './history.ts';
+import { connect, runService, tool } from './stage.ts';
+
+const HOST = 'node0';
+const BACKUP = '/data/backup';
+/** The mark files of the killed member are stale by then. */
+const PAUSE_MS = 60_000;
+/** A snapshot follows a loss, and is stored by then. */
+const SNAPSHOT_MS = 5000;
+
+export const SOURCES = ['killed', 'stopped', 'backup'] as const;
+
+/** Each file as its length, and its bytes in Base64 without the zeros at the end. */
+type Files = Record<string, readonly [length: number, bytes: string]>;
+/** The hash of the whole replicated state after each entry, by its log position. */
+type States = Record<string, string>;
+
+interface Source {
+  readonly files: Files;
+  readonly states: States;
+  readonly view: readonly string[];
+  readonly atMs: number;
+}
+
+type Recording = Record<(typeof SOURCES)[number], Source>;
+
+function noteStates(states: States): NonNullable<TypedServiceOptions['onEntry']> {
+  return (state, { logPosition }) => {
+    const hash = createHash('sha256').update(Buffer.concat([...state.snapshot()]));
+    states[logPosition] = hash.digest('base64url').slice(0, 8);
+  };
+}
+
+function filesOf({ world }: SimulatedCluster, host: string, directory: string): Files {
+  const { disk } = world.host(host);
+  return Object.fromEntries(
+    disk.filesBelow(directory).map((path) => {
+      const file = disk.file('read', path);
+      const data = Buffer.from(file.readData());
+      return [path, [file.length, data.toString('base64', 0, data.findLastIndex(Boolean) + 1)]];
+    }),
+  );
+}
+
+function plant({ world }: SimulatedCluster, files: Files): void {
+  for (const [path, [length, bytes]] of Object.entries(files)) {
+    world.platform(HOST).files.createDirectories(dirname(path));
+    world.host(HOST).disk.plantFile(path, Buffer.from(bytes, 'base64'), length);
+  }
+}
+
+export async function record(path: string): Promise<void> {
+  let states: States = {};
+  let { rules } = shopV1;
+  let state!: ServiceState;
+  const onEntry: TypedServiceOptions['onEntry'] = (given, cluster) => {
+    state = given;
+    noteStates(states)(given, cluster);
+  };
+  await runService({ rules: () => rules, onEntry }, { nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const results = async () => ({ view: await viewOf(cluster), states: { ...states }, atMs: cluster.nowMs });
+    const operator = await connect(cluster, shop);
+    await node.stop();
+    ({ rules } = shop);
+    node.start();
+    await cluster.poll(async () => (await operator.status()).readyMembers.length === 1);
+    await operator.activate(1);
+    await useEverything(cluster, 'first');
+    const killed = { ...(await results()), files: filesOf(cluster, HOST, '/data') };
+
+    await operator.activate(2);
+    await cluster.until(() => node.counter('SNAPSHOT_COUNT')?.get() === 1);
+    await loseMessage(cluster, operator, state);
+    await cluster.advance(SNAPSHOT_MS);
+    states = {};
+    await useEverything(cluster, 'second');
+    const last = await results();
+    await tool(cluster, 'vault', BACKUP, 'backup', `${HOST}:9003`);
+    await node.stop();
+    const stopped = { ...last, files: filesOf(cluster, HOST, '/data') };
+    const recording: Recording = { killed, stopped, backup: { ...last, files: filesOf(cluster, 'vault', BACKUP) } };
+    writeFileSync(path, brotliCompressSync(JSON.stringify(recording)));
+  });
+}
+
+/** Starts a member from one source of a recording. @throws Error that says what to do, if any result differs. */
+export async function replay(path: string, name: keyof Recording): Promise<void> {
+  const recording: Recording = JSON.parse(brotliDecompressSync(readFileSync(path)).toString());
+  const { files, atMs, ...expected } = recording[name];
+  const states: States = {};
+  const prepare = (cluster: SimulatedCluster): void => {
+    cluster.nodes[0]?.stepClock(atMs + PAUSE_MS);
+    plant(cluster, name === 'backup' ? {} : files);
+  };
+  const script = async (cluster: SimulatedCluster): Promise<void> => {
+    if (name === 'backup') {
+      cluster.permitLoss();
+      cluster.nodes[0]?.wipeDisk();
+      plant(cluster, files);
+      await tool(cluster, HOST, BACKUP, 'restore', '/data/cluster', '/data/archive');
+      await cluster.recover();
+    }
+    const view = await viewOf(cluster);
+    const position = Object.keys(expected.states).find((each) => states[each] !== expected.states[each]);
+    if (position !== undefined) {
+      throw new Error(`the state differs after an entry: logPosition=${position}`);
+    }
+    if (view.join() !== expected.view.join()) {
+      throw new Error(`a client reads something else: missing=${expected.view.find((line) => !view.includes(line))}`);
+    }
+  };
+  await runService({ rules: () => shop.rules, onEntry: noteStates(states) }, { nodes: 1, prepare }, script).catch(
+    (error) => {
+      const text = `this code gets other results from the data of a release: source=${name}: ${error.cause?.message}`;
+      throw new Error(`${text}\n${ADVICE}`, { cause: error });
+    },
+  );
+}
