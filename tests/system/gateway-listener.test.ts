@@ -8,7 +8,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectSecurely } from 'node:tls';
-import { type Entrance, type GatewayOptions, planGateway } from '@aeron/gateway/internal';
+import { type GatewayOptions, planGateway } from '@aeron/gateway/internal';
 import { listen } from '@aeron/gateway/server';
 import {
   decodeControlFrame,
@@ -38,7 +38,7 @@ function write(name: string, text: string): string {
 async function start(options: GatewayOptions = {}, { defaultPort = 0, hasAuthenticator = false } = {}) {
   const sessions = new Set<object>();
   const errors: string[] = [];
-  const entrance: Entrance & { obstacle: string | undefined } = {
+  const entrance: Parameters<typeof listen>[1] & { obstacle: string | undefined } = {
     obstacle: undefined,
     accept(_, peer) {
       sessions.add(peer);

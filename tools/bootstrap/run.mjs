@@ -25,6 +25,7 @@ const tasks = {
   chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
   soak: ['tests', () => script('tests/cluster/soak/main.ts', args, 'tsconfig.base.json')],
   upgrade: ['tests', () => script('tests/cluster/upgrade/main.ts', args, 'tsconfig.base.json')],
+  schemathesis: ['tests', () => script('tests/cluster/gateway/schemathesis.ts', args, 'tsconfig.base.json')],
   interop: ['everything', () => script('tests/interop/main.ts', applyTier(args))],
   script: ['everything', () => script(args[0], args.slice(1))],
   build: ['everything', build],

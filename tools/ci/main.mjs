@@ -89,7 +89,7 @@ const NIGHTLY_STEPS = [
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['mutation', 'npm run mutation'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
-  ['schemathesis', 'npm run script -- tests/cluster/gateway/schemathesis.ts'],
+  ['schemathesis', 'npm run schemathesis'],
   ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['deployment', 'npm run script -- tests/deployment/main.ts'],

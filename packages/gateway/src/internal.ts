@@ -4,4 +4,4 @@
 export { serveInputChecks } from './plan/input-checks.ts';
 export type { GatewayOptions } from './plan/options.ts';
 export { type GatewayPlan, planGateway } from './plan/plan.ts';
-export type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay/ports.ts';
+export type { RelayHost, Upstream, UpstreamListener } from './relay/ports.ts';

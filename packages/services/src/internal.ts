@@ -43,7 +43,7 @@ export {
   historyChangedError,
   type RequestLimits,
 } from './session/call-transport.ts';
-export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
+export { Calls, DEFAULT_TIMEOUT_MS, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
 export { PendingRequests, type RequestKey } from './session/pending-requests.ts';
 export type { FrameSocket, OpenFrameSocket } from './thin/gateway-link.ts';

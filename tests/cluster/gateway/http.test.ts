@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { serve } from '@aeron/cluster/typed';
 import { formatPrivateKey } from '@aeron/codecs/internal';
 import * as v from 'valibot';
+import { Child } from '../../support/child.ts';
 import { type HttpOptions, http, newKey, openHttp } from '../../support/gateway-http.ts';
 import { freeAddress } from '../../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../../support/timeouts.ts';
@@ -15,6 +16,7 @@ import { shop } from './shop.ts';
 jest.setTimeout(200_000);
 useTimeouts(LONG_LEADER_TIMEOUTS);
 
+const CLUSTER_TOOL = join(__dirname, '../../../packages/cluster/dist/bin/cluster-tool.js');
 const root = mkdtempSync(join(tmpdir(), 'aeron-http-'));
 const [node, ann, eve] = [newKey('node', 'member'), newKey('ann'), newKey('eve')];
 const keys = { securityKeyFile: join(root, 'node.key'), securityPeersFile: join(root, 'peers.txt') };
@@ -128,7 +130,7 @@ it('resumes a stream at another gateway, also one that has had no message', asyn
 
 it('a stream that is not read holds up no other of its caller', async () => {
   const topic = await client.topic('long', { schema: v.string() });
-  const [stalled] = [await follow('/topics/long/messages?'), await ok('/topics/long')];
+  const stalled = await follow('/topics/long/messages?');
   stalled.response.pause();
   const reading = await follow('/topics/long/messages?');
   await Promise.all(Array.from({ length: 30 }, () => topic.publish('\0'.repeat(60_000))));
@@ -211,6 +213,19 @@ it.each<[string, number, string, HttpOptions]>([
   ['/topics/%ff', 400, 'INVALID_INPUT', {}],
 ])('%s answers %d %s', async (path, status, code, options) => {
   expect(await call(path, options)).toMatchObject({ status, body: { code, outcome: 'not-applied' } });
+});
+
+it('a stream and a row of publishes go on when the leader changes', async () => {
+  await ok('/topics/steady/messages', 0);
+  const stream = await follow('/topics/steady/messages?');
+  const leaderMemberId = client.cluster.session?.leaderMemberId;
+  const transfer = new Child(CLUSTER_TOOL, [join(root, `${leaderMemberId}`, 'cluster'), 'transfer-leadership']);
+  let count = 1;
+  await until(async () => (await ok('/topics/steady/messages', count++)) && !transfer.isRunning, 'the transfer');
+  expect(await transfer.ended).toMatchObject({ code: 0 });
+  await ok('/topics/steady/messages', count++);
+  expect((await stream.data(count)).map(({ value }) => value)).toEqual([...Array(count).keys()]);
+  stream.response.destroy();
 });
 
 it('revoking a key ends its streams and its waiting requests', async () => {

@@ -19,7 +19,7 @@ const HOOKS = `
 import schemathesis
 
 @schemathesis.hook
-def before_call(context, case, *args, **kwargs):
+def before_call(context, case, kwargs):
     for part in (case.path_parameters, case.query, case.body):
         if not hasattr(part, "get"):
             continue

@@ -45,6 +45,8 @@ const MAY_TOUCH_SYSTEM = [
   // Node 20 has no WebSocket.
   /^packages\/services\/src\/thin\/web-sockets\.ts$/,
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,
+  // Defines services for tests, with their schemas.
+  /^packages\/cluster\/src\/typed\/service\/fixtures\/rights-table\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];

@@ -17,6 +17,8 @@ const USER_PREFIX = 'user:';
 const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
 /** The clock of an issuer may be ahead. This is for `nbf` alone: the expiry is exact. */
 const CLOCK_TOLERANCE_S = 60;
+/** A check takes some turns of the event loop. One at a time would be too slow for a crowd behind one address. */
+const CHECKS_PER_NETWORK = 8;
 const MAX_CACHED_COUNT = 1024;
 
 /** A token whose signature is valid. */
@@ -52,8 +54,9 @@ export class Tokens {
   readonly #revoked: Watched<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
   readonly #bearers = new Map<Bearer, Pass>();
-  /** By network, so that a flood of false tokens takes only one thread of the pool. */
+  /** By network, so that a flood of false tokens waits behind itself. */
   readonly #turns = new Queues();
+  #checkCount = 0;
   /** A new map replaces it when keys change. */
   #cache = new Map<string, Pass>();
 
@@ -167,7 +170,7 @@ export class Tokens {
       }
       throw refusal('ABORTED', 'the connection has ended');
     };
-    return this.#turns.run(network, verify);
+    return this.#turns.run(`${network} ${this.#checkCount++ % CHECKS_PER_NETWORK}`, verify);
   }
 
   async #verify(token: string): Promise<Pass> {

@@ -12,8 +12,6 @@ export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
 /** An answer up to this length is never refused, so that a caller at its limit still learns what has happened. */
 const FREE_LENGTH = 4096;
-/** Proxies end a response that is silent for a minute. */
-const HEARTBEAT_MS = 15_000;
 /** What a piece of a body takes in memory besides its bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
@@ -21,11 +19,14 @@ const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
 export class Exchange extends Visit {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
+  /** What writes an event stream. It is closed when the answer ends. */
+  source: { close(): void } | undefined;
+  /** Node makes its signal only on demand, which saves a stream much memory. */
   readonly #ending = new AbortController();
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
-  /** The heartbeat of a stream, or the deadline for the rest of an answer. */
+  /** The deadline for what has been written. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage, response: ServerResponse) {
@@ -45,7 +46,7 @@ export class Exchange extends Visit {
     try {
       await work();
     } catch (error) {
-      this.#fail(asCallError(error, this.gate.onError));
+      this.fail(error);
     }
     this.#isRunning = false;
     if (this.#isClosed) {
@@ -60,13 +61,14 @@ export class Exchange extends Visit {
   }
 
   end(reason: CallError): void {
-    this.#fail(this.#mayHaveApplied ? new CallError(reason.code, textOf(reason), { outcome: 'unknown' }) : reason);
+    this.fail(this.#mayHaveApplied ? new CallError(reason.code, textOf(reason), { outcome: 'unknown' }) : reason);
     this.#ending.abort(reason);
   }
 
   override onClose(): void {
     this.hasEnded = true;
     this.#isClosed = true;
+    this.source?.close();
     clearTimeout(this.#timer);
     if (this.#isRunning) {
       this.#ending.abort(CLIENT_HAS_GONE);
@@ -77,11 +79,13 @@ export class Exchange extends Visit {
 
   /** @throws CallError. */
   body(): Promise<Buffer> {
-    const { request } = this;
+    const { request, signal } = this;
     const chunks: Buffer[] = [];
     let length = 0;
     requireShort(Number(request.headers['content-length'] ?? 0));
-    return this.#until((done, fail) => {
+    return new Promise((done, fail) => {
+      signal.throwIfAborted();
+      signal.addEventListener('abort', () => fail(signal.reason));
       const onData = (chunk: Buffer): void => {
         try {
           length += chunk.length;
@@ -115,22 +119,28 @@ export class Exchange extends Visit {
     this.#finish(json);
   }
 
-  /** Sends a part of an event stream, and waits until that has left. @throws CallError. */
-  async stream(text: string): Promise<void> {
+  /** Sends a part of an event stream. @throws CallError LIMIT_REACHED. */
+  stream(text: string, onSent: () => void): void {
     const { response } = this;
     const length = Buffer.byteLength(text);
-    this.signal.throwIfAborted();
     this.hold(length);
     if (!response.headersSent) {
-      response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' });
-      this.#timer = setInterval(() => response.writableLength === 0 && response.write(':\n\n'), HEARTBEAT_MS);
+      response.writeHead(200, { 'content-type': STREAM_TYPE, 'x-accel-buffering': 'no' }).flushHeaders();
     }
-    const deadline = this.#deadline();
-    await this.#until((done) => response.write(text, done)).finally(() => clearTimeout(deadline));
-    this.hold(-length);
+    this.#timer = this.#deadline();
+    response.write(text, () => {
+      if (!this.hasEnded) {
+        clearTimeout(this.#timer);
+        this.#timer = undefined;
+        this.hold(-length);
+        onSent();
+      }
+    });
   }
 
-  #fail(error: CallError): void {
+  /** Answers with an error, or ends the stream with it. */
+  fail(thrown: unknown): void {
+    const error = asCallError(thrown, this.gate.onError);
     if (this.hasEnded) {
       return;
     }
@@ -152,23 +162,12 @@ export class Exchange extends Visit {
     this.hasEnded = true;
     clearTimeout(this.#timer);
     this.#timer = this.#deadline();
+    this.source?.close();
     this.response.end(text);
   }
 
   #deadline(): NodeJS.Timeout {
     return setTimeout(() => this.request.socket.destroy(), GATEWAY_LIMITS.drainMs);
-  }
-
-  /** Waits for the socket, which may never call back. */
-  #until<Result>(begin: (done: (result: Result) => void, fail: (error: unknown) => void) => void): Promise<Result> {
-    const { signal } = this;
-    let onAbort: () => void;
-    return new Promise<Result>((resolve, reject) => {
-      onAbort = () => reject(signal.reason);
-      signal.throwIfAborted();
-      signal.addEventListener('abort', onAbort);
-      begin(resolve, reject);
-    }).finally(() => signal.removeEventListener('abort', onAbort));
   }
 }
 

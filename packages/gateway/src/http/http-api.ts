@@ -10,6 +10,7 @@ import type { Entrance } from '../relay/ports.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
 import { RequestError } from './errors.ts';
+import { EventStream } from './event-stream.ts';
 import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
 import { parseJson } from './json.ts';
@@ -58,7 +59,7 @@ export class HttpApi {
   }
 
   async #serve(exchange: Exchange): Promise<void> {
-    const { request, response, signal } = exchange;
+    const { request, response } = exchange;
     const [path = '', search] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
@@ -87,7 +88,16 @@ export class HttpApi {
       ...valuesOf(found.parameters, 'header', headerValuesOf(found, request)),
       ...valuesOf(found.parameters, 'body', found.content === undefined && body.length > 0 ? parseJson(body) : {}),
     };
-    signal.throwIfAborted();
+    if (exchange.hasEnded) {
+      return;
+    }
+    const wanted = request.headers.accept?.includes(STREAM_TYPE) ? found.streamOf?.(input) : undefined;
+    if (wanted !== undefined) {
+      this.#gate.opens.count(caller);
+      exchange.source = new EventStream(exchange, this.#entrance, caller, wanted);
+      return;
+    }
+    const { signal } = exchange;
     return this.clients.use(caller, async (client) => {
       if (!found.isQuery) {
         exchange.beginChange();

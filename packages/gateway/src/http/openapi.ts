@@ -68,7 +68,7 @@ function operationOf(route: Route, placed: (schema: JsonSchema) => JsonSchema): 
         description: 'The call has succeeded.',
         content: {
           [JSON_TYPE]: { schema: route.result },
-          ...(route.canStream && { [STREAM_TYPE]: { schema: STREAM } }),
+          ...(route.streamOf && { [STREAM_TYPE]: { schema: STREAM } }),
         },
       },
       default: { $ref: '#/components/responses/Error' },

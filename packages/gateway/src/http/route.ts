@@ -2,6 +2,7 @@
 /** What a row of the table of routes says. The router, the checks and the OpenAPI document all read these rows. */
 import { parseDurationMs } from '@aeron/base/internal';
 import {
+  type CallInput,
   COUNT,
   type Field,
   type Fields,
@@ -38,6 +39,8 @@ export type RouteInput<Named extends RouteParameters> = {
     | (Named[Name] extends { default: infer Value } ? Value : never);
 };
 
+export type Wanted = Pick<CallInput<'aeron.read'>, 'topic' | 'from' | 'only'>;
+
 export interface RouteCall extends Client {
   readonly exchange: Exchange;
   readonly signal: AbortSignal;
@@ -57,7 +60,8 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   /** For a route that reads its body itself: the schema for each media type. */
   readonly content?: Readonly<Record<string, JsonSchema>>;
   readonly result: JsonSchema;
-  readonly canStream?: true;
+  /** What it follows for a client that accepts an event stream. */
+  streamOf?(input: RouteInput<Named>): Wanted;
   /** @returns what `JSON.stringify` takes. */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }

@@ -5,7 +5,6 @@ import {
   between,
   type CallInput,
   COUNT,
-  DEFAULT_TIMEOUT_MS,
   FLAG,
   field,
   hasCode,
@@ -13,7 +12,6 @@ import {
   NAME,
   type OpenedTopic,
   PLAIN_NAME,
-  type Place,
   type ReadResult,
   recordOf,
   requireOwner,
@@ -39,12 +37,10 @@ import {
   type RouteCall,
   route,
   WAIT,
+  type Wanted,
 } from './route.ts';
 
 const MAX_PAGE_COUNT = 1000;
-/** Short messages take many times their length as JSON, and a stream writes all that one read brings. */
-const STREAM_READ_LENGTH = 32 * 1024;
-const RECONNECT_MS = 1000;
 const REOPEN_MS = 1000;
 /** The readers of a topic check their own schemas, and the leader checks that of a query. */
 export const ANY_VALUE: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
@@ -143,7 +139,6 @@ const read = route({
   path: '/topics/{topic}/messages',
   doc: `Reads a page of messages. With "accept: ${STREAM_TYPE}", it follows the topic as server-sent events.`,
   isQuery: true,
-  canStream: true,
   parameters: {
     ...OF_TOPIC,
     from: { in: 'query', kind: PLACE, default: 'start', doc: `Where to begin: ${PLACE.doc}.` },
@@ -156,24 +151,26 @@ const read = route({
     messages: messagesSchemaOf({ checkpoint: text('The place behind this message.') }),
     next: text('The parameter from for the next page. Only a page without messages is the last one.'),
   }),
-  async run(call, { topic, from: given, 'last-event-id': place = given, limit, wait, only }) {
-    const { link, exchange } = call;
-    const isStream = exchange.request.headers.accept?.includes(STREAM_TYPE);
-    if (isStream && (limit ?? wait) !== undefined) {
+  streamOf({ topic, from, 'last-event-id': place = from, limit, wait, only }) {
+    if ((limit ?? wait) !== undefined) {
       throw refusal('INVALID_INPUT', `an event stream has no end: limit=${limit} wait=${wait}`);
     }
-    const from = parsePlace(place) ?? fail('a place was not checked');
-    const input = { topic, from, maxLength: 0, only: only?.split(',') ?? null, reader: null, consumer: null, epoch: 0 };
-    link.loopCount++;
+    return wantedOf(topic, place, only);
+  },
+  async run(call, { topic, from, 'last-event-id': place = from, limit = MAX_PAGE_COUNT, wait = 0, only }) {
+    const input = { ...wantedOf(topic, place, only), maxLength: 0, reader: null, consumer: null, epoch: 0 };
+    call.link.loopCount++;
     try {
-      return isStream
-        ? await follow(call, input)
-        : pageOf(topic, await readPage(call, input, msOf(wait ?? 0)), limit ?? MAX_PAGE_COUNT);
+      return pageOf(topic, await readPage(call, input, msOf(wait)), limit);
     } finally {
-      link.loopCount--;
+      call.link.loopCount--;
     }
   },
 });
+
+function wantedOf(topic: string, place: string, only: string | undefined): Wanted {
+  return { topic, from: parsePlace(place) ?? fail('a place was not checked'), only: only?.split(',') ?? null };
+}
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
   const { link, signal } = call;
@@ -194,36 +191,6 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
     });
   }
   return result;
-}
-
-/** Unlike the loop of a client, it does not read ahead. So a slow reader holds only what is being written to it. */
-async function follow({ link, exchange, signal }: RouteCall, input: Read): Promise<never> {
-  const step = async (from: Read['from'], reader: number | null): Promise<Place> => {
-    const maxLength = Math.min(link.readLength, STREAM_READ_LENGTH);
-    const timeoutMs = reader === null ? DEFAULT_TIMEOUT_MS : Number.POSITIVE_INFINITY;
-    const waiting = { signal, timeoutMs, waitsForNews: true };
-    const result = await link.query('aeron.read', { ...input, from, maxLength, reader }, waiting);
-    const { next } = result;
-    const head = reader === null ? `retry: ${RECONNECT_MS}\n` : '';
-    return exchange.stream(head + eventsOf(input.topic, result)).then(() => next);
-  };
-  // The first read never waits, so a refusal still gets its status.
-  let place = await step(input.from, null);
-  const reader = link.nextReader();
-  try {
-    for (;;) {
-      place = await step(place, reader);
-    }
-  } finally {
-    link.stop(reader);
-  }
-}
-
-function eventsOf(topic: string, result: ReadResult): string {
-  const { messages, next } = pageOf(topic, result, Number.POSITIVE_INFINITY);
-  const events = messages.map((message) => `id: ${message.checkpoint}\ndata: ${JSON.stringify(message)}\n\n`);
-  // Without an id, a stream from "now" that breaks before its first message would begin again at a later place.
-  return events.join('') || `id: ${next}\n\n`;
 }
 
 export const TOPIC_ROUTES = [

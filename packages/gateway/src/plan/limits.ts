@@ -14,7 +14,7 @@ export const GATEWAY_LIMITS = {
   bodyLength: 1024 ** 2,
   /** For all incomplete frames, bodies of open requests, and HTTP answers that have not left. */
   bufferLength: 128 * 1024 ** 2,
-  /** Each WebSocket writes to the log. A caller may open `maxConnections` at once, and then so many in a second. */
+  /** Each session writes to the log. A caller may open `maxConnections` at once, and then so many in a second. */
   opensPerSecond: 200,
   /** The requests of one connection that wait for their answers. */
   pipelinedCount: 16,

@@ -3,12 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ConfigurationError } from '@aeron/base/internal';
+import { PORT_MAX } from '@aeron/core/internal';
 import type { Rules } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { outlineService, type ServiceOutline } from './service-outline.ts';
-
-const MAX_PORT = 65_535;
 
 export interface MemberFacts {
   readonly defaultPort: number;
@@ -63,9 +62,9 @@ export function planGateway(option: true | string | GatewayOptions, facts: Membe
   check(OBJECT[1](options), `expected true, host:port or an object: gateway=${option}`);
   checkOptions('gateway', options, OPTIONS);
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = facts.securityPeersFile } = options;
-  const { address = `localhost:${facts.defaultPort > MAX_PORT ? 0 : facts.defaultPort}` } = options;
+  const { address = `localhost:${facts.defaultPort > PORT_MAX ? 0 : facts.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
-  check(Number(port) <= MAX_PORT, `the address of a gateway must be host:port: address=${address}`);
+  check(Number(port) <= PORT_MAX, `the address of a gateway must be host:port: address=${address}`);
   if (tls !== undefined) {
     checkOptions('gateway.tls', tls, { certFile: TEXT, keyFile: TEXT });
     check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
