@@ -4,6 +4,7 @@
  * no other socket gets the port between the check here and its use.
  */
 import { createSocket } from 'node:dgram';
+import { createServer } from 'node:net';
 
 /** The guides and the defaults use fixed ports below 10,000 and from 20,000. */
 const FIRST_PORT = 10_000;
@@ -18,11 +19,20 @@ let next = process.pid % PORTS_PER_WORKER;
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < PORTS_PER_WORKER; tries++) {
     const port = firstPort + (next++ % PORTS_PER_WORKER);
-    if (await isFree(port)) {
+    if ((await isFree(port)) && (await isFreeForTcp(port))) {
       return port;
     }
   }
   throw new Error(`no port is free: first=${firstPort} count=${PORTS_PER_WORKER}`);
+}
+
+/** Tests also take health ports from here, and a topic server has its gateway 80 above its own port. */
+function isFreeForTcp(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', () => resolve(false));
+    server.listen({ host: '0.0.0.0', port }, () => server.close(() => resolve(true)));
+  });
 }
 
 function isFree(port: number): Promise<boolean> {
