@@ -96,6 +96,8 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
     { code: 1, stderr: expect.stringContaining('code=UNAUTHENTICATED') },
   ]);
 
+  const grant = ['grant', 'app', 'create,publish,read,consume', 'jobs', '--peers', self, '--timeout', '100s'];
+  expect(await new Child(TOOL, grant).ended).toMatchObject({ code: 0 });
   const client = await connectThin({ url, token: () => token, errorHandler: () => undefined });
   const topic = await client.topic('jobs');
   const loops = [take(1, topic.read()), take(1, topic.consume('c')), topic.work('w', {}, () => undefined)];

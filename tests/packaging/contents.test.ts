@@ -38,7 +38,7 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
 
   it('has no class field that replaces an export of its CommonJS', () => {
     const code = packed.files.filter((file) => file.endsWith('.cjs')).map((file) => readFileSync(join(unpacked, file)));
-    expect(code.join().match(/\bthis\.\s*#?\w+=\s*exports\.\s*\w+=(?!=)/g)).toBeNull();
+    expect(code.join().match(/\bthis\.\s*#?\w+=\s*exports\.\s*\w+[-+*/%&|^?]*=(?!=)/g)).toBeNull();
   });
 
   it('contains exactly the needed files', () => {

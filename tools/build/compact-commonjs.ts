@@ -16,8 +16,11 @@ const DYNAMIC_IMPORT = /(?<=_interopRequireWildcard\(require\()(?:\s|\/\*.*?\*\/
 const asPath = (_argument: string, name: string): string =>
   `/^file:/.test(${name}) ? require("node:url").fileURLToPath(${name}) : ${name}`;
 
-/** What tsup makes of a class field that has the name of an export. Each new object would then replace that export. */
-const FIELD_AS_EXPORT = /(?<=\bthis\.#?(\w+) = )exports\.\1 = /g;
+/**
+ * What tsup makes of an assignment to a class field that has the name of an export. It would replace that export, and
+ * an operator such as `??=` would also read it.
+ */
+const FIELD_AS_EXPORT = /(?<=\bthis\.#?(\w+)) = exports\.\1(?= [-+*/%&|^?]*= )/g;
 
 export async function compactCommonJs(path: string): Promise<void> {
   const repaired = (await readFile(path, 'utf8')).replace(DYNAMIC_IMPORT, asPath).replace(FIELD_AS_EXPORT, '');
