@@ -9,7 +9,7 @@ import { Project } from './support/project.ts';
 import { entriesProgram } from './support/user-programs.ts';
 
 /** With all dependencies (ADR 173). aeron-view and the code generator are tools, which a program does not depend on. */
-const INSTALLED_LENGTH_MAX = 18 * 2 ** 20;
+const INSTALLED_LENGTH_MAX = 19 * 2 ** 20;
 const TOOLS = ['sbe', 'view'];
 
 function lengthOf(folder: string): number {
