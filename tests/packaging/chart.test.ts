@@ -104,7 +104,7 @@ function render(...settings: string[]) {
     ]);
     expect(rules).toEqual([
       [{ protocol: 'UDP' }, 'app.kubernetes.io/instance', 'bank-replica'],
-      [{ protocol: 'UDP', port: 9002 }, 'bank-client'],
+      [{ protocol: 'UDP', port: 9000 }, { protocol: 'UDP', port: 9002 }, 'bank-client'],
       [{ protocol: 'TCP', port: 9100 }, 'bank-monitor'],
     ]);
   });

@@ -316,6 +316,7 @@ describe('a hostile peer', () => {
     expect(await early.ping()).toEqual(refused('INVALID_MESSAGE'));
     wordy.socket.send(Buffer.alloc(20_000), { fin: false });
     expect(await wordy.next()).toEqual(refused('INVALID_MESSAGE', 'before a token'));
+    expect(await http(`${url}/${'a'.repeat(17_000)}`)).toMatchObject({ status: 431, body: { code: 'INVALID_INPUT' } });
     for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
       const options = { token: eve.token, headers, body: Buffer.alloc(2 ** 21) };
       expect((await http(`${url}/topics/a/messages`, options)).status).toBe(413);

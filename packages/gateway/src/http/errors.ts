@@ -44,7 +44,7 @@ export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
 export class RequestError extends CallError {
   readonly status: number;
 
-  constructor(status: 405 | 413 | 415, text: string) {
+  constructor(status: 400 | 405 | 413 | 415 | 431, text: string) {
     super('INVALID_INPUT', text, { outcome: 'not-applied' });
     this.status = status;
   }

@@ -13,7 +13,7 @@ import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
 import { type OnError, refusal, warning } from '../access/refusal.ts';
 import { Watched } from '../access/watched.ts';
-import { errorBodyOf, statusOf } from '../http/errors.ts';
+import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
@@ -89,13 +89,22 @@ export async function listen(
     }
   });
   server.on('request', (request, response) => api.onRequest(request, response));
+  server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
+    // Only the parser's errors get an answer, and it must not pass for that of an earlier request.
+    if (code?.startsWith('HPE_') && socket.writable && gate.sockets.find(socket)?.requests.size === 0) {
+      const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
+      refuseOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
+    } else {
+      socket.destroy();
+    }
+  });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     const line = gate.sockets.find(socket);
     const refused = gate.refusalOf(request) ?? protocolRefusalOf(request);
     if (line === undefined || line.requests.size > 0) {
       socket.destroy();
     } else if (refused !== undefined) {
-      refuseUpgrade(socket, refused);
+      refuseOnSocket(socket, refused);
     } else {
       webSockets.handleUpgrade(request, socket, head, (made) => new WebSocketPeer(gate, line, request, made, entrance));
     }
@@ -172,7 +181,7 @@ function protocolRefusalOf({ headers }: IncomingMessage): CallError | undefined 
     : refusal('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`);
 }
 
-function refuseUpgrade(socket: Socket, error: CallError): void {
+function refuseOnSocket(socket: Socket, error: CallError): void {
   const status = statusOf(error);
   const body = errorBodyOf(error);
   const headers = `connection: close\r\ncontent-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}`;

@@ -520,7 +520,7 @@ export class Requests {
     const agreed = ready.find((each) => isAgreed(each, ready));
     if (permission.code !== null || version === scalars.version) {
       answer(permission);
-    } else if (version === scalars.failedVersion) {
+    } else if (version > 0 && version === scalars.failedVersion) {
       answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
     } else if (agreed !== undefined) {
       this.#upgrade(agreed, answer);

@@ -155,3 +155,8 @@ it('a command is checked with the schema of the version that runs', async () => 
   const { call, close } = await gatewayTo(new TestService(first).connect('eve'), second.rules);
   expect((await call('/commands/say', { text: 'old' }).finally(close)).body).toBe('old');
 });
+
+it('version 0 does not pass for one whose migration has failed', async () => {
+  const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));
+  expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });
+});
