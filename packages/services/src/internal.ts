@@ -46,7 +46,7 @@ export {
 export { Calls, DEFAULT_TIMEOUT_MS, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
 export { PendingRequests, type RequestKey } from './session/pending-requests.ts';
-export type { FrameSocket, OpenFrameSocket } from './thin/gateway-link.ts';
+export type { OpenFrameSocket } from './thin/gateway-link.ts';
 export { openGatewayTransport } from './thin/gateway-transport.ts';
 export { portableHost } from './thin/portable-host.ts';
 export { recordOf, VERBATIM } from './topics/messages.ts';

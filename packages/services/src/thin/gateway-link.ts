@@ -25,7 +25,7 @@ const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_PAUSE_MS = 250;
 
 /** A connection that carries whole frames in order. */
-export interface FrameSocket {
+interface FrameSocket {
   /** Names the other end in errors. */
   readonly url?: string;
   /** The bytes that `send` has taken, and that have not left this process. */
