@@ -216,6 +216,14 @@ describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd' || n
   },
 );
 
+it('the help of aeron-topics serve fits on one screen, and --help-all has the rest', async () => {
+  const help = async (flag: string) => (await start('aeron-topics', `serve ${flag}`).ended).stdout;
+  const [short, long] = await Promise.all([help('--help'), help('--help-all')]);
+  expect(short.split('\n').length).toBeLessThan(36);
+  expect(short).toContain('--peers <');
+  expect(long).toMatch(/--gateway-cert <.*aeron\.mtu\.length=/s);
+});
+
 it('a command refuses the options of other commands, and its help leaves them out', async () => {
   await expectUsageError(
     'cluster-tool',

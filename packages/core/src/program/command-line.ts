@@ -132,6 +132,8 @@ interface CreatedCommand {
 
 function createCommand(definition: CommandLineDefinition, sources: ProgramSettings): CreatedCommand {
   const { name, description, commands, versionText = `${name} <${VERSION}> git ${COMMIT}` } = definition;
+  let listsAll = false;
+  const basicOptions = () => (listsAll ? undefined : chosenCommand(definition, command.args)?.row.basicOptions);
   const command: Command = new Command(name)
     .description(description)
     .configureHelp({
@@ -139,9 +141,14 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
       formatHelp(self, helper) {
         const chosen = chosenCommand(definition, self.args);
         if (chosen !== undefined) {
-          const foreign = foreignOptions(chosen.row, { command, options });
+          const shown = { ...chosen.row, options: basicOptions() ?? chosen.row.options ?? [] };
+          const foreign = foreignOptions(shown, { command, options });
           helper.visibleOptions = () =>
             Help.prototype.visibleOptions.call(helper, self).filter((each) => !foreign.includes(each));
+        }
+        if (basicOptions() !== undefined) {
+          helper.commandDescription = () => '';
+          helper.visibleArguments = () => [];
         }
         const text = Help.prototype.formatHelp.call(helper, self, helper);
         return commands === undefined
@@ -172,9 +179,8 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
   for (const [flag, doc] of Object.entries(definition.switches ?? {})) {
     command.option(flag, doc);
   }
-  let listsAll = false;
   if (definition.listsProperties === true) {
-    command.option('--help-all', 'prints this help with all settings, not only the basic ones', () => {
+    command.option('--help-all', 'prints all options and settings', () => {
       listsAll = true;
       command.help();
     });
@@ -189,7 +195,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     })
     .version(versionText, '-v, --version', 'prints the version')
     .helpOption('-h, --help', 'prints this help')
-    .addHelpText('after', () => trailingHelp(definition, listsAll, chosenCommand(definition, command.args)?.name));
+    .addHelpText('after', () => trailingHelp(definition, listsAll, chosenCommand(definition, command.args)));
   return { command, options };
 }
 
@@ -215,13 +221,17 @@ function requireUnit(text: string): string {
   return text;
 }
 
-function trailingHelp(definition: CommandLineDefinition, listsAll: boolean, commandName: string | undefined): string {
+function trailingHelp(
+  definition: CommandLineDefinition,
+  listsAll: boolean,
+  chosen: ReturnType<typeof chosenCommand>,
+): string {
   const { settings, otherSettings = [], listsProperties } = definition;
   const examples = (definition.examples ?? []).filter(
-    (line) => commandName === undefined || `${line} `.includes(` ${commandName} `),
+    (line) => chosen === undefined || `${line} `.includes(` ${chosen.name} `),
   );
   const lines: string[] = [];
-  if (listsProperties === true) {
+  if (listsProperties === true && (listsAll || chosen?.row.basicOptions === undefined)) {
     lines.push(
       '',
       listsAll ? 'These are all settings.' : 'These are the basic settings. --help-all shows all of them.',

@@ -14,6 +14,8 @@ export interface CommandFacts {
   readonly doc: string;
   /** The settings that it reads, by their keys. The command line refuses the options of all others. See ADR 258. */
   readonly options?: readonly string[];
+  /** For a command with many options: its `--help` shows only these, and leaves all else to `--help-all`. */
+  readonly basicOptions?: readonly string[];
   /** Its output is a log, so it refuses `--json`. */
   readonly onlyLogs?: boolean;
 }

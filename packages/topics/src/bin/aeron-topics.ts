@@ -25,6 +25,7 @@ const ALL: Readonly<
     group: 'Server',
     doc: 'Runs a member. On three machines, give each --self and --peers.',
     options: ['self', 'directory', 'join', 'health', ...CONNECTION_OPTIONS, ...GATEWAY_OPTION_NAMES],
+    basicOptions: ['self', 'peers', 'directory', 'join', 'health', 'gateway', 'securityKeyFile', 'securityPeersFile'],
     onlyLogs: true,
     run: (call) => runServer(call, call.resolve()),
   },
