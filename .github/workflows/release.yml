@@ -11,25 +11,29 @@ permissions:
 jobs:
   publish:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 100
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
-      - run: npm test
-      - run: npm run check
-      - run: npm run build -- --force
-      - run: npm test -- --selectProjects packaging
-      - run: npm run docs
+          node-version: 20
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache-dependency-path: tests/interop/go/go.sum
+      # It leaves the packages built, so exactly what has passed is published.
+      - run: bash .ci/run
       - uses: actions/upload-artifact@v4
         with:
           name: api-reference
           path: docs/api
-      # Provenance states the repository that a package was built from, and each manifest has to agree.
-      - run: npm pkg set --workspaces "repository.type=git" "repository.url=git+${{ github.server_url }}/${{ github.repository }}.git"
+      - run: node tools/release/name-repository.mjs "${{ github.server_url }}/${{ github.repository }}"
       - run: git -c user.name=release -c user.email=release@localhost commit --all --message "where this was built"
       - run: npm config set "$(npm config get registry | sed 's|^https:||'):_authToken=${NODE_AUTH_TOKEN}"
         env:

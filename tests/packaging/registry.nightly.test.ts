@@ -13,7 +13,8 @@ import { promisify } from 'node:util';
 import { readBlocks } from '../support/markdown.ts';
 import { PageRunner } from '../support/page-runner.ts';
 import { until } from '../support/until.ts';
-import { MINUTE_MS, NPM_QUIET, PACKAGES, packedPackages, temporaryFolder } from './support/packages.ts';
+import { MINUTE_MS, NPM_QUIET, PACKAGES, temporaryFolder } from './support/packages.ts';
+import { releaseCopy } from './support/release.ts';
 
 /** Later releases need Node 22. */
 const VERDACCIO = 'verdaccio@6.2.9';
@@ -22,6 +23,8 @@ const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
   agent: ['@aeron/driver'],
   client: ['@aeron/driver'],
   cluster: ['valibot'],
+  gateway: ['@aeron/topics'],
+  services: ['valibot', '@aeron/cluster'],
 };
 
 const folder = temporaryFolder();
@@ -68,9 +71,9 @@ beforeAll(async () => {
     () => `the registry listens; it has printed: ${output}`,
     MINUTE_MS,
   );
-  for (const { tarball } of packedPackages()) {
-    await npm(home, 'publish', tarball);
-  }
+  const release = releaseCopy(join(folder, 'repository'));
+  release.create(address);
+  await release.publish();
 }, 10 * MINUTE_MS);
 
 afterAll(() => {

@@ -3,20 +3,12 @@
  * Rehearses a release: Lerna versions a copy of the repository, and publishes it to a registry in this test that only
  * records the requests.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { MINUTE_MS, PACKAGES, root, temporaryFolder } from './support/packages.ts';
-
-const WORKSPACES = ['samples', 'bench', 'tests', 'tools/build'];
-const MANIFESTS = [
-  'lerna.json',
-  'package.json',
-  'package-lock.json',
-  ...WORKSPACES.map((each) => `${each}/package.json`),
-];
+import { MINUTE_MS, PACKAGES, temporaryFolder } from './support/packages.ts';
+import { REPOSITORY_URL, releaseCopy } from './support/release.ts';
 
 interface PublishDocument {
   readonly name: string;
@@ -59,68 +51,14 @@ describe('a release', () => {
   const folder = temporaryFolder();
   const copy = join(folder, 'repository');
   const registry = new RecordingRegistry();
-  const git = (...args: string[]) =>
-    execFileSync('git', ['-c', 'user.name=release', '-c', 'user.email=release@localhost', ...args], {
-      cwd: copy,
-      encoding: 'utf8',
-    }).trim();
+  const { create, git, lerna, publish } = releaseCopy(copy);
 
-  beforeAll(async () => {
-    execFileSync('git', ['clone', '--quiet', '--no-hardlinks', root, copy]);
-    git('checkout', '--quiet', '-B', 'main');
-    // The current files, also uncommitted ones.
-    for (const file of MANIFESTS) {
-      cpSync(join(root, file), join(copy, file));
-    }
-    for (const { folder: name } of PACKAGES) {
-      cpSync(join(root, 'packages', name), join(copy, 'packages', name), {
-        recursive: true,
-        filter: (path) => !path.includes('node_modules'),
-      });
-    }
-    git('add', '--all', ...MANIFESTS, 'packages');
-    git('commit', '--quiet', '--allow-empty', '-m', 'feat: what is being tested');
-    symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
-    // .gitignore names the folder, but this is a link.
-    writeFileSync(join(copy, '.git', 'info', 'exclude'), 'node_modules\n');
-    const address = await registry.listen();
-    writeFileSync(join(copy, '.npmrc'), `registry=http://${address}/\n//${address}/:_authToken=none\n`);
-    git('update-index', '--assume-unchanged', '.npmrc');
-  }, 3 * MINUTE_MS);
+  beforeAll(async () => create(await registry.listen()), 3 * MINUTE_MS);
 
   afterAll(() => {
     registry.close();
     rmSync(folder, { recursive: true, force: true });
   });
-
-  /** Runs Lerna asynchronously, because the registry runs in this process. @returns its output. */
-  function lerna(...args: string[]): Promise<string> {
-    const cli = join(copy, 'node_modules', 'lerna', 'dist', 'cli.js');
-    const environment = {
-      ...process.env,
-      GIT_AUTHOR_NAME: 'release',
-      GIT_AUTHOR_EMAIL: 'release@localhost',
-      GIT_COMMITTER_NAME: 'release',
-      GIT_COMMITTER_EMAIL: 'release@localhost',
-      NX_DAEMON: 'false',
-    };
-    return new Promise((resolve, reject) => {
-      const child = spawn(process.execPath, [cli, ...args], { cwd: copy, env: environment });
-      let said = '';
-      const keep = (chunk: Buffer): void => {
-        said += chunk.toString('utf8');
-      };
-      child.stdout.on('data', keep);
-      child.stderr.on('data', keep);
-      child.on('close', (status) => {
-        if (status === 0) {
-          resolve(said);
-        } else {
-          reject(new Error(`lerna ${args.join(' ')}: status=${status}\n${said}`));
-        }
-      });
-    });
-  }
 
   it(
     'sets one new version in all packages, their dependencies, the changelog and a tag',
@@ -148,6 +86,7 @@ describe('a release', () => {
         ]);
       }
       expect(readFileSync(join(copy, 'CHANGELOG.md'), 'utf8')).toContain('what is being tested');
+      expect(git('show', 'HEAD:packages/core/src/base/version.ts')).toMatch(/'0\.2\.0'.*\[0, 2, 0\]/s);
       expect(git('tag', '--points-at', 'HEAD')).toBe(`v${version}`);
     },
     3 * MINUTE_MS,
@@ -157,11 +96,15 @@ describe('a release', () => {
     'publishes each package after its dependencies',
     async () => {
       expect(existsSync(join(copy, 'packages', 'core', 'dist', 'index.js'))).toBe(true);
-      await lerna('publish', 'from-package', '--yes');
+      await publish();
       const names = registry.published.map(({ name }) => name);
       expect([...names].sort()).toEqual(PACKAGES.map(({ manifest }) => manifest.name).sort());
       for (const document of registry.published) {
         expect(document['dist-tags']).toEqual({ latest: '0.2.0' });
+        const directory = document.name.replace('@aeron', 'packages');
+        const repository = { url: `git+${REPOSITORY_URL}.git`, directory };
+        expect(document).toMatchObject({ access: 'public', versions: { '0.2.0': { repository } } });
+        expect(readFileSync(join(copy, directory, 'README.md'), 'utf8')).not.toContain('](../');
         const [attachment] = Object.values(document._attachments);
         expect(attachment?.length).toBeGreaterThan(1000);
         const dependencies = Object.keys(document.versions['0.2.0']?.dependencies ?? {});

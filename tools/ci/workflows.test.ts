@@ -130,6 +130,10 @@ it('every supported version of Node is tested', () => {
   expect(matrices).toContainEqual(SUPPORTED_MAJORS);
 });
 
+it('a release runs all of CI before it publishes', () => {
+  expect(readFileSync(join(folder, 'release.yml'), 'utf8')).toMatch(/run: bash \.ci\/run\n.*lerna publish/s);
+});
+
 describe('the test of commands', () => {
   it.each([
     ['npm run nothing', 'no such script: nothing'],
