@@ -22,6 +22,8 @@ import { type ClientOptions, WebSocket } from 'ws';
 import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
 import { until } from '../support/until.ts';
 
+type Entrance = Parameters<typeof listen>[1];
+
 const root = mkdtempSync(join(tmpdir(), 'aeron-listener-'));
 const closers: (() => unknown)[] = [];
 const [shop, eve] = [newKey('shop'), newKey('eve')];
@@ -36,9 +38,9 @@ function write(name: string, text: string): string {
 }
 
 async function start(options: GatewayOptions = {}, { defaultPort = 0, hasAuthenticator = false } = {}) {
-  const sessions = new Set<object>();
+  const sessions = new Set<Parameters<Entrance['accept']>[1]>();
   const errors: string[] = [];
-  const entrance: Parameters<typeof listen>[1] & { obstacle: string | undefined } = {
+  const entrance: Entrance & { obstacle: string | undefined } = {
     obstacle: undefined,
     accept(_, peer) {
       sessions.add(peer);
@@ -150,6 +152,26 @@ describe('tokens', () => {
     expect((await http(`${page}?access_token=${shop.token}`)).status).toBe(401);
     expect([sessions.size, errors]).toEqual([0, []]);
     expect((await open(await own.sign())).first).toMatchObject({ caller: 'user:shop' });
+  });
+
+  it('of a key of zeros, for which anybody can sign, open no session', async () => {
+    const kid = Buffer.alloc(32).toString('base64');
+    const { page } = await start({ peersFile: write('zeros', `client ${kid} retired\n`) });
+    const partOf = (fields: object) => Buffer.from(JSON.stringify(fields)).toString('base64url');
+    // The neutral point and the number 0 fit every second message.
+    const signature = Buffer.alloc(64).fill(1, 0, 1).toString('base64url');
+    for (let jti = 0; jti < 8; jti++) {
+      const token = `${partOf({ alg: 'EdDSA', typ: 'aeron-key+jwt', kid })}.${partOf({ exp: 2 ** 33, jti })}.${signature}`;
+      expect((await http(page, { token })).status).toBe(401);
+    }
+  });
+
+  it('name an email address only if the provider says that it has verified it', async () => {
+    const { keys, sign } = await newProvider();
+    const { page } = await start({ provider: { ...providerAt(write('mail', keys)), claim: 'email' } });
+    const statusOf = async (flag: unknown) =>
+      (await http(page, { token: await sign({ email: 'boss@example.com', ['email_verified']: flag }) })).status;
+    expect(await Promise.all([true, 'true', false, undefined].map(statusOf))).toEqual([200, 200, 401, 401]);
   });
 
   it('end their connections when they expire, unless the same caller has renewed them', async () => {
@@ -306,6 +328,42 @@ describe('a hostile peer', () => {
     const honest = await open(shop.token);
     honest.socket.send(frame);
     expect(await until(() => honest.frames[0]?.length, 'the echo')).toBe(frame.length);
+  });
+
+  it('pays for the pongs between its fragments, which stay in memory with them', async () => {
+    const { socket, next } = await (await start()).open(null);
+    for (let count = 0; count < 20; count++) {
+      socket.send(Buffer.of(1), { fin: false });
+      Array.from({ length: 480 }, () => socket.pong(Buffer.alloc(125)));
+    }
+    socket.send(Buffer.of(1));
+    expect(await next()).toEqual(refused('INVALID_MESSAGE', 'fragments'));
+  });
+
+  it('pays for the memory of short answers, until they have left', async () => {
+    const { open, sessions } = await start();
+    await open(null);
+    const [peer] = sessions;
+    Array.from({ length: 100 }, () => peer?.send(encodeControlFrame({ type: 'pong' })));
+    expect(peer?.bufferedLength).toBeGreaterThan(100 * 256);
+    await until(() => peer?.bufferedLength === 0, 'an empty buffer');
+  });
+
+  it('loses its unread answers with its connection, because they count for nobody then', async () => {
+    const { open, sessions } = await start();
+    const { closed, frames } = await open(null);
+    const [peer] = sessions;
+    peer?.send(Buffer.alloc(MAX_FRAME_LENGTH));
+    peer?.close();
+    expect([await closed, frames.length]).toEqual([1006, 0]);
+  });
+
+  it('pays for the objects in its JSON, which take far more memory than their text', async () => {
+    const { url } = await start();
+    const json = Array(150_000).fill({});
+    // This relay opens no session, so the requests wait.
+    const answers = Array.from({ length: 12 }, () => http(`${url}/topics/a/messages`, { json }));
+    expect((await Promise.race(answers)).status).toBe(429);
   });
 
   it('is cut off for a long frame, a long body, and for data before its token', async () => {

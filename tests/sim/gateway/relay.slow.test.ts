@@ -3,7 +3,7 @@
 import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
 import { Sessions } from '@aeron/gateway/relay/sessions';
-import { encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';
+import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';
 import * as v from 'valibot';
 import { Batch, expectLightCalls, STAGE } from '../cluster-nodes/admission-stage.ts';
 import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
@@ -30,9 +30,10 @@ interface Stage extends ServiceSimulation<S> {
 }
 
 /** The machine `clients` has the key of a member, and runs the gateway. */
-function run(script: (stage: Stage) => Promise<void>, nodes = 1) {
+function run(script: (stage: Stage) => Promise<void>, nodes = 1, more = {}) {
+  const properties = { ...STAGE.properties, ...more };
   const prepare: typeof STAGE.prepare = (cluster) => listKeys(cluster, { clients: 'member', eve: 'client' });
-  return simulateService({ ...STAGE, service: shop, nodes, prepare, stepMs: 8 }, async (simulation) =>
+  return simulateService({ ...STAGE, service: shop, nodes, prepare, properties, stepMs: 8 }, async (simulation) =>
     script({ ...simulation, gateways: new Gateways(simulation.cluster, 1), operator: await simulation.connect() }),
   );
 }
@@ -166,4 +167,59 @@ it('shares filtered events only among the connections of one caller, also when t
     await Promise.all([operator.pay('bob'), operator.pay('ann')]);
     await cluster.advance(500);
     expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
+  }));
+
+/** A client that may read all topics, and chooses when each of its loops asks. */
+async function openRawFollower({ cluster, gateways, operator }: Stage) {
+  await operator.admin.grant('eve', ['read'], '*');
+  const lengths: number[] = [];
+  const onFrame = (frame: Uint8Array) => frame[0] === ANSWER_FRAME && lengths.push(frame.length);
+  const socket = gateways.open({ onOpen: () => undefined, onFrame, onClose: () => undefined });
+  socket.send(encodeControlFrame({ type: 'open', token: 'eve' }));
+  await cluster.advance(1000);
+  socket.send(encodeControlFrame({ type: 'begin', round: 1 }));
+  const ask = (topic: string, reader: number): void => {
+    const input = { topic, from: 'start', maxLength: 1, only: null, reader, consumer: null, epoch: 0 };
+    socket.send(frameOf(QUERY_FRAME, encode([QUERY, reader, 'aeron.read', input])));
+  };
+  return { socket, lengths, ask };
+}
+
+it('keeps the session of the gateway when one caller makes many shared reads catch up at once', () => {
+  const script = async (stage: Stage): Promise<void> => {
+    const { cluster, operator } = stage;
+    const { lengths, ask } = await openRawFollower(stage);
+    const topics = await Promise.all(range(60).map((index) => operator.topic(`t${index}`)));
+    const askAll = () => topics.map((_, index) => ask(`t${index}`, index));
+    const onLeader = jest.spyOn(Sessions.prototype, 'onLeader');
+    askAll();
+    await cluster.advance(500);
+    await Promise.all(topics.map((topic) => topic.publish('a')));
+    await cluster.until(() => lengths.length === topics.length);
+    lengths.length = 0;
+    await Promise.all(topics.map((topic) => topic.publish('x'.repeat(7000))));
+    askAll();
+    await cluster.until(() => lengths.length === topics.length || onLeader.mock.calls.length > 0);
+    expect(onLeader).not.toHaveBeenCalled();
+    expect(Math.min(...lengths)).toBeGreaterThan(7000);
+  };
+  return run(script, 1, { 'aeron.cluster.service.egress.queue.length': '128k' });
+});
+
+it('copies a shared message for the loops of a connection only as fast as that reads', () =>
+  run(async (stage) => {
+    const { cluster, operator } = stage;
+    const { socket, lengths, ask } = await openRawFollower(stage);
+    const news = await operator.topic('news');
+    const askAll = () => range(200).map((reader) => ask('news', reader));
+    askAll();
+    await news.publish('a');
+    await cluster.until(() => lengths.length === 200);
+    askAll();
+    socket.toClient.setPaused(true);
+    await news.publish('x'.repeat(7000));
+    await cluster.advance(500);
+    expect(socket.toClient.length / 1024 ** 2).toBeCloseTo(1, 1);
+    socket.toClient.setPaused(false);
+    await cluster.until(() => lengths.length === 400);
   }));

@@ -70,6 +70,11 @@ export class ClientSession {
     return this.#egress.maxMessageLength;
   }
 
+  /** @internal Whether much waits for the client. Only the answer to a query may depend on it. */
+  get isCongested(): boolean {
+    return this.#egress.isCongested;
+  }
+
   /**
    * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it
    * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
@@ -114,6 +119,8 @@ const CLOSE_TIMEOUT_NS = 10e9;
 export const WAITING_OVERHEAD_LENGTH = 320;
 /** All sessions of one caller together may hold as much as this many. */
 const SESSIONS_PER_CALLER = 4;
+/** The rest of a session's queue is for what one entry sends. */
+const CONGESTED_SHARE = 1 / 4;
 
 /** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
@@ -171,6 +178,10 @@ export class SessionEgress {
 
   get maxMessageLength(): number | undefined {
     return this.#publication?.maxMessageLength;
+  }
+
+  get isCongested(): boolean {
+    return this.#waitingLength > CONGESTED_SHARE * this.#dependencies.maxWaitingLength;
   }
 
   /**

@@ -5,13 +5,28 @@
 export const KEY_TOKEN_TYPE = 'aeron-key+jwt';
 
 const PRIME = 2n ** 255n - 19n;
+/** The points of small order. No handshake succeeds with such a key, but anybody could sign for it. */
+const WEAK_KEYS = [
+  0n,
+  1n,
+  PRIME - 1n,
+  325606250916557431795983626356110631294008115727848805560023387167927233504n,
+  39382357235489614581723060781553021112529911719440698176882885853963445705823n,
+];
 
-/** The Ed25519 key that checks the XEdDSA signatures of an X25519 key: y = (u - 1) / (u + 1), with the sign 0. */
+/**
+ * The Ed25519 key that checks the XEdDSA signatures of an X25519 key: y = (u - 1) / (u + 1), with the sign 0.
+ *
+ * @throws RangeError for a key that has no private key.
+ */
 export function verifyingKeyOf(publicKey: Uint8Array): Uint8Array {
   const u = BigInt.asUintN(
     255,
     publicKey.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n),
   );
+  if (WEAK_KEYS.includes(u % PRIME)) {
+    throw new RangeError(`the public key has no private key: u=${u}`);
+  }
   let y = u + PRIME - 1n;
   // In this field, to divide is to multiply with the power PRIME - 2.
   for (let power = u + 1n, exponent = PRIME - 2n; exponent > 0n; exponent >>= 1n, power = (power * power) % PRIME) {

@@ -214,8 +214,8 @@ export class Tokens {
     if (typeof name !== 'string' || !isName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
       throw unauthenticated(`the token has no usable name: claim=${claim}`);
     }
-    if (claim === 'email' && String(payload['email_verified']) === 'false') {
-      throw unauthenticated('the identity provider has not verified the address in the token: claim=email');
+    if (claim === 'email' && String(payload['email_verified']) !== 'true') {
+      throw unauthenticated('the token does not say that its address is verified (email_verified): claim=email');
     }
     return passOf(token, USER_PREFIX + name, payload);
   }

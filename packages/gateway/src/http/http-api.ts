@@ -13,7 +13,7 @@ import { RequestError } from './errors.ts';
 import { EventStream } from './event-stream.ts';
 import { Exchange, JSON_TYPE, STREAM_TYPE } from './exchange.ts';
 import { InputChecker } from './input-checker.ts';
-import { parseJson } from './json.ts';
+import { objectsLengthOf, parseJson } from './json.ts';
 import { openApiOf } from './openapi.ts';
 import { type Route, valuesOf } from './route.ts';
 import { TOPIC_ROUTES } from './topic-routes.ts';
@@ -82,6 +82,7 @@ export class HttpApi {
     const [found, names] = this.#find(exchange, path);
     const body = found.method === 'POST' ? await exchange.body() : NO_BODY;
     const mediaType = mediaTypeOf(found, request, body);
+    exchange.hold(mediaType === JSON_TYPE ? objectsLengthOf(body) : 0);
     const input = {
       ...valuesOf(found.parameters, 'path', names),
       ...valuesOf(found.parameters, 'query', queryValuesOf(found, query)),

@@ -9,6 +9,9 @@ import { refusal } from '../access/refusal.ts';
 
 /** More than any stored value has, and far less than the stack allows. */
 const MAX_DEPTH = 80;
+/** What an empty object or array takes on the heap. */
+const OBJECT_LENGTH = 64;
+const [OPEN_BRACE, OPEN_BRACKET] = Buffer.from('{[');
 const TAG = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
@@ -42,6 +45,15 @@ export function toJson(value: unknown, depth = 0): unknown {
   }
   const tag = tagOf(value);
   return mapItems(tag === undefined ? value : { [`$${tag}`]: Reflect.get(value, tag) }, depth, toJson);
+}
+
+/** About the memory that the objects and arrays of a text take after parsing. It can be twenty times the text. */
+export function objectsLengthOf(bytes: Uint8Array): number {
+  let length = 0;
+  for (const byte of bytes) {
+    length += byte === OPEN_BRACE || byte === OPEN_BRACKET ? OBJECT_LENGTH : 0;
+  }
+  return length;
 }
 
 /** @throws CallError INVALID_INPUT. */

@@ -21,6 +21,10 @@ const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** The time for a client to read why it was refused. */
 const LINGER_MS = 1000;
+/** An ended connection counts for nobody, so it lingers only if no more than this waits for its client. */
+const MAX_LINGER_LENGTH = 32 * 1024;
+/** What a frame that has not left takes on the heap besides its bytes. */
+const FRAME_OVERHEAD_LENGTH = 512;
 const NORMAL_CLOSURE = 1000;
 
 /** A client's frame has a mask, and a longer header for a longer payload. */
@@ -36,11 +40,12 @@ export class WebSocketPeer extends Visit implements Peer {
   #openCount = 0;
   #opening: Promise<void> | undefined;
   #strangerLength = 0;
-  /** The bytes of the frame that is arriving. */
+  /** The bytes since the last message. Pings and pongs count too, because a fragment keeps its whole chunk alive. */
   #partLength = 0;
-  /** The bytes of the frames that the present chunk has completed, and whether a message is among them. */
+  /** The bytes of the messages that the present chunk has completed. */
   #completedLength = 0;
-  #hasMessage = false;
+  #unsentCount = 0;
+  readonly #onSent = (): unknown => this.#unsentCount--;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage, webSocket: WebSocket, entrance: Entrance) {
     super(gate, line, request);
@@ -49,16 +54,13 @@ export class WebSocketPeer extends Visit implements Peer {
     this.#entrance = entrance;
     webSocket.on('message', (frame: Buffer, isBinary) => this.#onMessage(frame, isBinary));
     webSocket.on('ping', (data) => this.#onPing(data));
-    webSocket.on('pong', (data) => {
-      this.#completedLength += wireLengthOf(data);
-    });
     // The client has broken the protocol, and the library has told it how.
     webSocket.on('error', () => this.close());
     this.#socket.on('data', (chunk: Buffer) => this.#afterChunk(chunk.length));
   }
 
   get bufferedLength(): number {
-    return this.#webSocket.bufferedAmount;
+    return this.#webSocket.bufferedAmount + FRAME_OVERHEAD_LENGTH * this.#unsentCount;
   }
 
   send(frame: Uint8Array): void {
@@ -67,7 +69,8 @@ export class WebSocketPeer extends Visit implements Peer {
       this.#socket.cork();
       process.nextTick(uncork, this.#socket);
     }
-    this.#webSocket.send(frame);
+    this.#unsentCount++;
+    this.#webSocket.send(frame, this.#onSent);
   }
 
   pause(): void {
@@ -79,7 +82,10 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   close(): void {
-    if (!this.hasEnded) {
+    if (this.bufferedLength > MAX_LINGER_LENGTH) {
+      this.hasEnded = true;
+      this.#socket.destroy();
+    } else if (!this.hasEnded) {
       this.hasEnded = true;
       this.#webSocket.resume();
       this.#webSocket.close(NORMAL_CLOSURE);
@@ -103,7 +109,6 @@ export class WebSocketPeer extends Visit implements Peer {
 
   #onMessage(frame: Buffer, isBinary: boolean): void {
     this.#completedLength += wireLengthOf(frame);
-    this.#hasMessage = true;
     if (this.hasEnded) {
       return;
     }
@@ -142,8 +147,7 @@ export class WebSocketPeer extends Visit implements Peer {
 
   /** A client that does not read must not pile up pongs. What waits for it is a sign of life too. */
   #onPing(data: Buffer): void {
-    this.#completedLength += wireLengthOf(data);
-    if (this.bufferedLength === 0) {
+    if (this.#webSocket.bufferedAmount === 0) {
       this.#webSocket.pong(data);
     }
   }
@@ -152,9 +156,8 @@ export class WebSocketPeer extends Visit implements Peer {
   #afterChunk(length: number): void {
     const leftLength = Math.max(0, this.#partLength + length - this.#completedLength);
     // The headers of fragments are not known here, and must not add up over many messages.
-    const partLength = this.#hasMessage ? Math.min(leftLength, length) : leftLength;
+    const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
     this.#completedLength = 0;
-    this.#hasMessage = false;
     if (this.#connection === undefined || this.hasEnded) {
       this.#strangerLength += length;
       if (this.#strangerLength > MAX_STRANGER_LENGTH) {

@@ -5,7 +5,7 @@ import type { CallErrorCode, ClientHost } from '@aeron/services/internal';
 
 /** The client's end of a connection: a WebSocket, or a pipe to a client in this thread. */
 export interface Peer {
-  /** The bytes that `send` has taken, and that have not left this process. */
+  /** The memory of the frames that `send` has taken, and that have not left this process. */
   readonly bufferedLength: number;
   /** The peer may keep the frame, but must not change it. It must not call the connection before it returns. */
   send(frame: Uint8Array): void;

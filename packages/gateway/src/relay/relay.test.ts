@@ -44,7 +44,11 @@ function start() {
     };
     const connection = relay.accept(caller, peer);
     const begin = (round: number) => connection.onFrame(encodeControlFrame({ type: 'begin', round }));
-    const send = (mark: number, length = 1) => connection.onFrame(frameOf(MESSAGE_FRAME, Buffer.alloc(length, mark)));
+    const send = (mark: number, length = 1, count = 1) => {
+      for (const frame of Array(count).fill(frameOf(MESSAGE_FRAME, Buffer.alloc(length, mark)))) {
+        connection.onFrame(frame);
+      }
+    };
     leader.onOpened(++lastId, lastId);
     begin(1);
     return { heard, begin, send };
@@ -108,6 +112,16 @@ it('closes a connection whose unread answers keep growing', () => {
   const { heard } = connect('ann');
   Array.from({ length: 40 }, () => leader.onAnswer(1, new Uint8Array(1024 ** 2)));
   expect(heard.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
+});
+
+it('bounds the memory of empty requests that wait', () => {
+  const { leader, connect } = start();
+  const clients = Array.from({ length: 70 }, () => connect('eve'));
+  leader.onHeld('eve', true);
+  for (const { send } of clients) {
+    send(0, 0, 9000); // so many fit one read from a socket
+  }
+  expect(clients.flatMap(({ heard }) => heard)).toContain('LIMIT_REACHED');
 });
 
 it('evicts from the caller that holds most, although another has the largest connection', () => {

@@ -176,6 +176,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   readonly caller: string;
   readonly session: Session;
   readonly followers = new Map<number, Follower>();
+  awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
   /** `ready`: the client has been told of a round, and has not begun it yet. */
@@ -183,7 +184,6 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   #round = 0;
   #maxRequestLength = 0;
   #isPaused = false;
-  #awaitsDrain = false;
   #leaderlessCount = 0;
   #silentCount = 0;
 
@@ -280,11 +280,12 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
       this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${facts}`);
       return;
     }
+    const { waitingLength } = this.session;
     if (!(isQuery && this.#tryFollow(message))) {
       this.#dependencies.sessions.send(this.session, message, isQuery);
     }
     if (this.session.waitingLength > 0) {
-      this.#dependencies.onGrowth(this, message.length);
+      this.#dependencies.onGrowth(this, this.session.waitingLength - waitingLength);
       this.#regulate();
     }
   }
@@ -317,8 +318,9 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
 
   #send(frame: Uint8Array): void {
     if (this.#state !== 'closed') {
+      const { heldLength } = this;
       this.#peer.send(frame);
-      this.#dependencies.onGrowth(this, frame.length);
+      this.#dependencies.onGrowth(this, this.heldLength - heldLength);
       this.#regulate();
     }
   }
@@ -329,11 +331,12 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
       return;
     }
     const isCongested = this.#peer.bufferedLength > PAUSE_LENGTH;
-    if (isCongested && !this.#awaitsDrain) {
-      this.#awaitsDrain = true;
+    if (isCongested && !this.awaitsDrain) {
+      this.awaitsDrain = true;
       this.#dependencies.host.after(DRAIN_INTERVAL_MS, () => {
-        this.#awaitsDrain = false;
+        this.awaitsDrain = false;
         this.#regulate();
+        this.#dependencies.reads.resume(this);
       });
     }
     const isPaused = isCongested || this.session.waitingLength > 0;

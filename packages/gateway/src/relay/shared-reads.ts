@@ -44,6 +44,8 @@ export interface FollowerOwner {
   readonly session: Session;
   /** Its followers, by the ids that the client has given them. */
   readonly followers: Map<number, Follower>;
+  /** Whether its client has left too much unread. Its followers then get nothing until `resume`. */
+  readonly awaitsDrain: boolean;
   /** It may close the connection. */
   answer(requestId: number, outcome: Outcome): void;
 }
@@ -128,6 +130,16 @@ export class SharedReads {
     }
   }
 
+  /** Goes on with the followers of a connection. Each goes to the end after its turn, so that none starves. */
+  resume(owner: FollowerOwner): void {
+    for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
+      if (!owner.awaitsDrain && owner.followers.delete(follower.id)) {
+        owner.followers.set(follower.id, follower);
+        this.#advance(follower);
+      }
+    }
+  }
+
   /** Call it about once a second. */
   review(): void {
     for (const { tail } of this.#reads.values()) {
@@ -137,7 +149,7 @@ export class SharedReads {
 
   /** Answers as many requests as the tail has messages for, and asks the leader for what is missing. */
   #advance(follower: Follower): void {
-    while (follower.requestIds.length > 0 && follower.cancelQuery === undefined) {
+    while (follower.requestIds.length > 0 && follower.cancelQuery === undefined && !follower.owner.awaitsDrain) {
       const { place, shared } = follower;
       if (place === undefined || shared === undefined) {
         this.#askToFollow(follower);

@@ -307,6 +307,10 @@ export class WaitingReaders {
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;
     }
+    if (wait.consumer === null && wait.epoch !== 0 && reader.session.isCongested) {
+      // A full queue would end the session of a gateway, with all its clients. It asks again when it has read this.
+      return nothingAt(wait.from);
+    }
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
     const result = readFrom(topics.readerOf(topic), wait, reader.session, filter && charged(filter, reader));
     wait.from = result.next;
