@@ -96,7 +96,7 @@ function wantedText({ ratio, atMost, atLeast, peer }: Target): string {
     ...(ratio === undefined ? [] : [`≥ ${Number(ratio.toFixed(2))}x`]),
     ...(atMost === undefined ? [] : [`≤ ${atMost}`]),
     ...(atLeast === undefined ? [] : [`≥ ${atLeast}`]),
-    ...(peer === undefined ? [] : [`≥ ${peer.ratio}x ${peer.name}`]),
+    ...(peer === undefined ? [] : [`≥ ${Number(peer.ratio.toFixed(2))}x ${peer.name}`]),
   ].join(', ');
 }
 
