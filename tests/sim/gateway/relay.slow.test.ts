@@ -169,6 +169,34 @@ it('shares filtered events only among the connections of one caller, also when t
     expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
   }));
 
+it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone', () =>
+  run(async ({ cluster, gateways, operator }) => {
+    const news = await operator.topic('news');
+    await Promise.all(range(3000).map(() => news.publish('x'.repeat(50))));
+    const ask = jest.spyOn(Sessions.prototype, 'ask');
+    const open = async (name: string) => {
+      await operator.admin.grant(name, ['read'], 'news');
+      return (await gateways.connect(shop, name)).topic('news');
+    };
+    const [ann, bob] = [await open('ann'), await open('bob')];
+    const { items } = follow((signal) => ann.read({ signal }));
+    await cluster.until(() => items.length === 3000);
+    await news.publish('live');
+    await cluster.until(() => items.length > 3000);
+    expect(items.map(({ offset }) => offset)).toEqual(range(3001));
+    const [, first, second] = ask.mock.calls.map(([, , input]) => input);
+    expect(second).toEqual({ ...first, reader: expect.any(Number) });
+    expect(ask.mock.calls.filter(([, name]) => name === 'aeron.stop')).not.toEqual([]);
+
+    const readUntilRevoked = async (): Promise<void> => {
+      for await (const { offset } of bob.read()) {
+        expect(offset).toBeLessThan(2000);
+        await (offset === 300 ? operator.admin.revoke('bob', ['read'], 'news') : undefined);
+      }
+    };
+    await expect(readUntilRevoked()).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  }));
+
 /** A client that may read all topics, and chooses when each of its loops asks. */
 async function openRawFollower({ cluster, gateways, operator }: Stage) {
   await operator.admin.grant('eve', ['read'], '*');

@@ -34,6 +34,8 @@ const ANSWERS_LENGTH = 16 * 1024 ** 2;
 /** The memory of all tails, and the time for which a tail keeps a message. */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
+/** A follower that lacks more messages than this has several reads on their way, if their answers fit. */
+const BACKLOG_COUNT = 1000;
 /** After so many answers in a row, the sockets of all other clients get a turn. */
 const TURN_ANSWER_COUNT = 256;
 
@@ -60,6 +62,8 @@ export interface Follower {
   /** Where its last answer has ended. Undefined until the leader has found its start. */
   place: Place | undefined;
   shared: SharedRead | undefined;
+  /** Set while it reads a backlog. It passes the requests that wait on to the leader. */
+  askMore?: (() => void) | undefined;
   /** Set while it waits for a query in its own session. */
   cancelQuery: (() => void) | undefined;
 }
@@ -109,6 +113,7 @@ export class SharedReads {
       owner.answer(requestId, failure('LIMIT_REACHED', text));
     } else {
       follower.requestIds.push(requestId);
+      follower.askMore?.();
       this.#advance(follower);
     }
     return true;
@@ -161,10 +166,14 @@ export class SharedReads {
         const sharingCount = Math.max(shared.followers.size, this.#countOf(follower.owner));
         const maxLength = Math.min(follower.input.maxLength, readLengthFor(sharingCount));
         const result = shared.tail.read(place, maxLength);
-        if (result === undefined) {
-          this.#readAlone(follower, place, maxLength);
-        } else {
+        const backlogEndOffset = shared.tail.end.offset - BACKLOG_COUNT;
+        const hasRoom = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxLength <= ANSWERS_LENGTH;
+        if (result !== undefined) {
           this.#deliver(follower, result);
+        } else if (place.offset < backlogEndOffset && hasRoom) {
+          this.#readBacklog(follower, place, backlogEndOffset, maxLength);
+        } else {
+          this.#readAlone(follower, place, maxLength);
         }
       }
     }
@@ -191,6 +200,47 @@ export class SharedReads {
       follower.shared = shared;
       follower.place = start;
     });
+  }
+
+  /** Uses a reader on the leader, which goes on from its last answer. A single read then explains any surprise. */
+  #readBacklog(follower: Follower, from: Place, endOffset: number, maxLength: number): void {
+    const { owner, requestIds } = follower;
+    const { topic, only } = follower.input;
+    const input = { topic, from, maxLength, only, reader: this.#sessions.newOwnId(), consumer: null, epoch: 0 };
+    const cancels: (() => void)[] = [];
+    let place = from;
+    const stop = (): void => {
+      follower.cancelQuery = undefined;
+      follower.askMore = undefined;
+      for (const cancel of cancels) {
+        cancel();
+      }
+      this.#sessions.ask(owner.session, 'aeron.stop', { reader: input.reader });
+    };
+    const askMore = (): void => {
+      while (place.offset < endOffset && cancels.length < requestIds.length && !owner.awaitsDrain) {
+        cancels.push(this.#sessions.ask(owner.session, 'aeron.read', input, onOutcome));
+      }
+      if (follower.cancelQuery === stop && (cancels.length === 0 || place.offset >= endOffset)) {
+        stop();
+        this.#advance(follower);
+      }
+    };
+    const onOutcome = (outcome: Outcome): void => {
+      const result = outcome.code === null ? READ_RESULT.unpack(outcome.result) : undefined;
+      if (result?.start.offset === place.offset && result.next.offset > place.offset) {
+        cancels.shift()?.();
+        place = result.next;
+        this.#deliver(follower, result);
+        askMore();
+      } else {
+        stop();
+        this.#readAlone(follower, place, maxLength);
+      }
+    };
+    follower.cancelQuery = stop;
+    follower.askMore = askMore;
+    askMore();
   }
 
   #readAlone(follower: Follower, from: Place, maxLength: number): void {
