@@ -2,6 +2,7 @@
 /**
  * One program of a random run: a client that publishes, reads, consumes and works, and writes down all that it sees.
  */
+import { setMaxListeners } from 'node:events';
 import { crc32 } from 'node:zlib';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, Message, Position, Topic, TopicClient, WorkMessage, WorkOptions } from '@aeron/topics';
@@ -114,6 +115,7 @@ export class Program {
     this.#random = scene.random.fork();
     this.id = id;
     this.client = client;
+    setMaxListeners(64, this.#abort.signal); // each loop on each topic listens to it
   }
 
   get #isRunning(): boolean {
