@@ -186,18 +186,19 @@ describe('tokens', () => {
     expect([await renewed.ping(), sessions.size]).toEqual([{ type: 'ping' }, 1]);
   });
 
-  it('end their connections when they are revoked, in each of the four ways', async () => {
+  it('end their connections when they are revoked, in each of the five ways', async () => {
     const [provider, ann] = [await newProvider(), newKey('ann')];
     const { open, errors, sessions } = await start({
       peersFile: write('changing', shop.line + eve.line + ann.line),
       revokedFile: write('revoked', ''),
       provider: providerAt(write('rotating', provider.keys)),
     });
-    const tokens = [eve.token, ann.token, shop.issue(HOUR_MS, 'stolen'), await provider.sign()];
+    const pasted = shop.issue(HOUR_MS, 'pasted');
+    const tokens = [eve.token, ann.token, shop.issue(HOUR_MS, 'stolen'), pasted, await provider.sign()];
     const peers = await Promise.all(tokens.map((token) => open(token)));
     const honest = await open(shop.token);
     write('changing', shop.line + ann.line);
-    write('revoked', 'ann\r\nstolen\n');
+    write('revoked', `ann  # has left\nstolen\r\n${pasted}\n`);
     write('rotating', (await newProvider()).keys);
     for (const peer of peers) {
       expect(await peer.next()).toEqual(refused('UNAUTHENTICATED'));

@@ -8,6 +8,7 @@ import type { AeronCluster } from '../client/aeron-cluster.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 
 const RETRY_DELAY_MS = 1000;
+const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';
 const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
   [RelayCode.REFUSED]: 'UNAUTHENTICATED',
   [RelayCode.FULL]: 'LIMIT_REACHED',
@@ -97,7 +98,8 @@ export class GatewayUpstream implements Upstream {
 
   /** The member reports by itself that it has no leader, so only a refusal is news for its operator. */
   #onFailure(cause: unknown): void {
-    this.#cause = messageOf(cause);
+    // Clients get this text. That of a timeout has inner addresses, and advice that does not fit a member.
+    this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : messageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;
       const text = `the gateway can't connect to its cluster, and keeps trying: ${this.#cause}`;

@@ -186,7 +186,9 @@ function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFi
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
-    notice(`WARNING: the last driver in ${directory} has logged these errors:\n${report.text}`);
+    // An old stack at a start looks like a new crash.
+    const text = report.text.replace(/^\s+at .*\n/gm, '');
+    notice(`WARNING: the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
       notice(`WARNING: Existing errors saved to: ${saveErrorText(ports, directory, report.text)}`);

@@ -70,11 +70,10 @@ export class Tokens {
       }
       return new Map(peers.map((entry) => [entry.key, entry]));
     };
-    const linesOf = (text: string) => new Set(text.split('\n').flatMap((line) => line.trim() || []));
     this.#plan = plan;
     this.#onError = onError;
     this.#peers = peersFile === undefined ? undefined : new Watched([peersFile], peersOf);
-    this.#revoked = revokedFile === undefined ? undefined : new Watched([revokedFile], linesOf);
+    this.#revoked = revokedFile === undefined ? undefined : new Watched([revokedFile], parseRevocations);
     this.#providerKeys = provider && providerKeys(provider.jwks, onError);
   }
 
@@ -132,11 +131,11 @@ export class Tokens {
   }
 
   /** All that can change after the signature was checked. */
-  #problemOf({ caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
+  #problemOf({ token, caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
       return 'the token has expired';
     }
-    if (this.#revoked?.value.has(caller) || this.#revoked?.value.has(id)) {
+    if ([caller, id, signedPartOf(token)].some((name) => this.#revoked?.value.has(name))) {
       return 'the token or its caller is revoked';
     }
     if (key === undefined) {
@@ -219,6 +218,18 @@ export class Tokens {
     }
     return passOf(token, USER_PREFIX + name, payload);
   }
+}
+
+/** A line names a caller, an id or a token. It counts with and without its comment, because a name may have a `#`. */
+function parseRevocations(text: string): Set<string> {
+  const lines = text.split('\n').map((line) => line.trim());
+  const names = lines.flatMap((line) => [line, (line.split(/\s#/)[0] as string).trimEnd()]);
+  return new Set(names.flatMap((name) => (name === '' ? [] : [name, signedPartOf(name) || name])));
+}
+
+/** The holder of a token can write its signature in another way. @returns '' unless the text has three parts. */
+function signedPartOf(token: string): string {
+  return /^[^.]+\.[^.]+\.(?=[^.]+$)/.exec(token)?.[0] ?? '';
 }
 
 function passOf(token: string, caller: string, { exp, jti }: JWTPayload): Pass {

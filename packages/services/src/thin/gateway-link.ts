@@ -92,6 +92,11 @@ export class GatewayLink {
     return this.#attempt?.socket;
   }
 
+  /** Whose answer the present attempt waits for. */
+  get awaitedName(): string {
+    return this.socket === undefined ? 'the function for the token' : this.#name;
+  }
+
   connect(): void {
     const attempt: Attempt = { isOpen: false, wasReady: false, tickCount: 0, silentTickCount: 0 };
     this.#attempt = attempt;
@@ -135,8 +140,7 @@ export class GatewayLink {
     const silentCount = ++attempt.silentTickCount;
     if (silentCount >= (attempt.wasReady ? this.#deadAfterTicks : DEAD_AFTER_TICKS)) {
       this.#deadAfterTicks = Math.min((attempt.wasReady ? 2 : 1) * this.#deadAfterTicks, MAX_DEAD_AFTER_TICKS);
-      const subject = attempt.socket === undefined ? 'the function for the token' : this.#name;
-      const text = `${subject} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
+      const text = `${this.awaitedName} does not answer: waitedMs=${(silentCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (silentCount >= PING_AFTER_TICKS && attempt.isOpen) {
       this.send({ type: 'ping' });
@@ -174,7 +178,7 @@ export class GatewayLink {
         this.#listener.onAway(new AeronError('CLUSTER', `${this.#name} reaches no leader: ${frame.cause}`));
         break;
       case 'refused':
-        this.#onRefused(frame.code, `${this.#name} has refused this client: ${frame.message}`);
+        this.#onRefused(frame.code, `${this.#name} does not serve this client: ${frame.message}`);
         break;
     }
   }

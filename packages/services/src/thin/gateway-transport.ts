@@ -107,7 +107,7 @@ class GatewayTransport implements CallTransport {
     });
     const onTimeout = (): void => {
       const cause = this.#obstacle;
-      const reason = cause?.message ?? `no answer has come from ${this.#link.socket?.url ?? 'it'}`;
+      const reason = cause?.message ?? `no answer has come from ${this.#link.awaitedName}`;
       const text = `timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
       this.#opening?.reject(new AeronError('TIMEOUT', text, { cause }));
     };

@@ -23,9 +23,12 @@ export function socketUrlOf(given: string | URL): URL {
     cause = error;
   }
   if (url === undefined || !/^(http|ws)s?:$/.test(url.protocol)) {
-    throw new ConfigurationError(`expected a URL that begins with http://, https://, ws:// or wss://: url=${given}`, {
-      cause,
-    });
+    throw new ConfigurationError(
+      `expected a URL that begins with http://, https://, ws:// or wss://, or an array of them: url=${given}`,
+      {
+        cause,
+      },
+    );
   }
   if (url.username !== '' || url.password !== '') {
     throw new ConfigurationError(`a URL must not have a user or a password. Use the option token: host=${url.host}`);

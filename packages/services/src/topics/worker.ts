@@ -513,12 +513,14 @@ export class Worker implements WorkerListener, DeliveryHost {
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
       const facts = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
+      // Some deliveries do not count, such as those whose result was refused.
+      const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
       // An error often quotes the answer of a stranger, who must not be able to add lines to a log.
       const cause = errorTextOf(error).replace(/\p{Cc}+/gu, ' ');
       const text =
         reason in UNREPORTED
           ? `a message comes again: ${facts} reason=${reason}: ${UNREPORTED[reason]}`
-          : `a message has failed, so ${consequence}: ${facts}/${batch.maxDeliveries} reason=${reason}: ${cause}`;
+          : `a message has failed, so ${consequence}: ${facts}${limit} reason=${reason}: ${cause}`;
       link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
       this.onFailure(thrown);

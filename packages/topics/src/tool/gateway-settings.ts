@@ -18,7 +18,7 @@ export const gatewaySettings = settingsTable({
   gatewayIssuer: text(named('.issuer', 'The iss that its tokens must have.')),
   gatewayAudience: text(named('.audience', 'The aud that its tokens must have.')),
   gatewayClaim: text(named('.claim', 'The claim that names the user. Default: sub.')),
-  gatewayRevokedFile: text(named('.revoked.file', 'Each line is a caller, or the id of a token, that is refused.')),
+  gatewayRevokedFile: text(named('.revoked.file', 'Each line is a caller, a token or its id, which is refused.')),
   gatewayMaxConnections: integer(named('.max.connections', 'The most connections of the gateway. Default: 10000.')),
 });
 
