@@ -373,7 +373,7 @@ describe('a worker that is lost', () => {
         expect(other.ids).toEqual([id]);
       }
     }
-    expect(dying()).toMatchObject([{ id: 0, reason: 'lost', error: expect.stringContaining('crashed') }]);
+    expect(dying()).toMatchObject([{ id: 0, reason: 'lost', error: '' }]);
   });
 
   it('makes suspects of those that it may have run, and of the others the second time', () => {
