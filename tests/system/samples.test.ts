@@ -109,7 +109,7 @@ describe('embedded samples', () => {
 
 describe('every sample', () => {
   const names = readdirSync(SAMPLES_FOLDER)
-    .filter((name) => /^(?!chunk-|file-transfer|archive-security|[a-z]+-service\.).*\.js$/.test(name))
+    .filter((name) => /^(?!chunk-|file-transfer|fleet-page|archive-security|[a-z]+-service\.).*\.js$/.test(name))
     .map((name) => name.slice(0, -3));
 
   it.each(variants(names, (_, index) => index % 4 === 0))('%s prints its help', async (name) => {
