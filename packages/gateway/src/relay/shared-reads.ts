@@ -36,8 +36,8 @@ const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
 /** A follower that lacks more messages than this has several reads on their way, if their answers fit. */
 const BACKLOG_COUNT = 1000;
-/** After so many answers in a row, the sockets of all other clients get a turn. */
-const TURN_ANSWER_COUNT = 256;
+/** After answers of this length in a row, the sockets of all other clients get a turn. */
+const TURN_LENGTH = 1024 ** 2;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxLength' | 'only'> & { readonly from: Start };
 
@@ -90,6 +90,7 @@ export class SharedReads {
   readonly #due = new Set<Follower>();
   readonly #callerCounts = new WeakMap<Session['line'], number>();
   #followerCount = 0;
+  #deliveredLength = 0;
   #hasNextTurn = false;
 
   constructor(sessions: Sessions, host: RelayHost) {
@@ -183,6 +184,7 @@ export class SharedReads {
     const requestId = follower.requestIds.shift();
     if (requestId !== undefined) {
       follower.place = result.next;
+      this.#deliveredLength += result.runs.reduce((sum, { records }) => sum + records.length, 0);
       follower.owner.answer(requestId, { code: null, result: READ_RESULT.pack(result) });
     }
   }
@@ -344,14 +346,14 @@ export class SharedReads {
 
   /** @param isLater is for callers that are in the middle of ending several followers. */
   #wake({ waiting }: SharedRead, { isLater = false } = {}): void {
-    let count = 0;
+    let room = isLater ? 0 : TURN_LENGTH;
     const woken = [...waiting];
     waiting.clear();
     for (const follower of woken) {
-      if (isLater || ++count > TURN_ANSWER_COUNT) {
+      if (room <= 0) {
         this.#due.add(follower);
       } else {
-        this.#advance(follower);
+        room -= this.#serve(follower);
       }
     }
     this.#planTurn();
@@ -365,16 +367,23 @@ export class SharedReads {
   }
 
   #takeTurn(): void {
-    let count = 0;
+    let room = TURN_LENGTH;
     this.#hasNextTurn = false;
     for (const follower of this.#due) {
-      if (++count > TURN_ANSWER_COUNT) {
+      if (room <= 0) {
         break;
       }
       this.#due.delete(follower);
-      this.#advance(follower);
+      room -= this.#serve(follower);
     }
     this.#planTurn();
+  }
+
+  /** @returns how much of a turn it has taken. Bytes count, because each event stream turns them into JSON. */
+  #serve(follower: Follower): number {
+    const lengthBefore = this.#deliveredLength;
+    this.#advance(follower);
+    return Math.max(MIN_READ_LENGTH, this.#deliveredLength - lengthBefore);
   }
 
   #trim(tail: TopicTail): void {
