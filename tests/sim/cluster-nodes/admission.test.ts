@@ -216,11 +216,12 @@ it.each([30, 7000])(
 );
 
 it('bounds the memory for all sessions of a caller that reads no answers', () =>
-  run({ properties: { 'aeron.cluster.service.egress.queue.length': '100k' } }, async (cluster, light, connect) => {
-    const clients = await Promise.all(Array.from({ length: 8 }, () => connect()));
+  run({ properties: { 'aeron.cluster.service.egress.queue.length': '200k' } }, async (cluster, light, connect) => {
+    // All answers of one session fit its own limit, so only that of the caller can close it.
+    const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
     for (const client of clients) {
       client.messages(); // a loop that takes nothing
-      for (let i = 0; i < 140; i++) {
+      for (let i = 0; i < 155; i++) {
         await client.offerAsync(`${i} 0 1000 `);
       }
     }
@@ -229,7 +230,7 @@ it('bounds the memory for all sessions of a caller that reads no answers', () =>
       Number(/does not read.*waiting=(\d+)/.exec(message)?.[1]),
     );
     expect(lengths?.length).toBeGreaterThan(0);
-    expect(Math.max(...(lengths ?? []))).toBeLessThan(100 * 1024);
+    expect(Math.max(...(lengths ?? []))).toBeLessThan(200 * 1024);
   }));
 
 it('is not ready, and says why, while its service is far behind', () =>

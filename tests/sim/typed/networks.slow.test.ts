@@ -19,7 +19,11 @@ interface Scene {
   connect(options: ClusterConnectOptions): Promise<ClientOf<typeof service>>;
 }
 
-function run(kind: NetworkKind, { hasKeys = false, nodes = 3 }, script: (scene: Scene) => Promise<void>) {
+function run(
+  kind: NetworkKind,
+  { hasKeys = false, nodes = 3, stepMs = STEP_MS },
+  script: (scene: Scene) => Promise<void>,
+) {
   const complaints: string[] = [];
   const log = (line: string): void => {
     if (/clients: (?!key accepted)/.test(line)) {
@@ -30,7 +34,7 @@ function run(kind: NetworkKind, { hasKeys = false, nodes = 3 }, script: (scene: 
     openReplyPorts(cluster);
     giveKeys(cluster);
   };
-  const options = { service, nodes, stepMs: STEP_MS, log, prepare, properties: hasKeys ? KEY_PROPERTIES : {} };
+  const options = { service, nodes, stepMs, log, prepare, properties: hasKeys ? KEY_PROPERTIES : {} };
   return simulateService(options, ({ cluster, connect }) => {
     const watched: Scene['connect'] = async (given) => {
       const client = await connect(given);
@@ -72,7 +76,8 @@ it.each([
 );
 
 it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s', (hasKeys) =>
-  run('open', { hasKeys }, async ({ cluster, reach, connect }) => {
+  // Each hop between threads takes a step, so long steps would add up to the time of a timer.
+  run('open', { hasKeys, stepMs: 2 }, async ({ cluster, reach, connect }) => {
     const clients = [await connect(reach(cluster.nodes)), await connect({})];
     cluster.leader?.kill();
     const [onPathMs = 0, calledMs = 0] = await Promise.all(clients.map((each) => each.one().then(() => cluster.nowMs)));
