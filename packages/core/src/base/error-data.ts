@@ -61,6 +61,11 @@ export function errorText(error: Error): string {
   return textOf(error, seen);
 }
 
+/** Whether a text of `errorText` is that of a warning. The reference marks its warnings in the same way. */
+export function isWarningText(text: string): boolean {
+  return /^[^:\n]*: WARN - /.test(text);
+}
+
 function textOf(thrown: unknown, seen: Set<unknown>): string {
   if (!(thrown instanceof Error)) {
     return `${describeThrown(thrown)}\n`;

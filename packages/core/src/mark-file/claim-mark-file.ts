@@ -12,8 +12,9 @@
  */
 
 import { AeronError, toError } from '@aeron/base/internal';
+import { isWarningText } from '../base/error-data.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { alignErrorRecord, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
+import { alignErrorRecord, distinctErrors, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
 import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
@@ -282,8 +283,14 @@ export function saveOldErrors(
     notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
     return usedLength;
   }
+  // Each election leaves a warning, which is no reason for alarm at a start weeks later.
+  const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
-  notice(`WARNING: errors of the last run saved to: ${path}`);
+  notice(
+    hasOnlyWarnings
+      ? `the last run had no error, and what it has logged is saved: path=${path}`
+      : `WARNING: errors of the last run saved to: ${path}`,
+  );
   return 0;
 }
 

@@ -213,11 +213,11 @@ describe('a mark file on a simulated host', () => {
   });
 
   describe('with errors of the last run', () => {
-    async function recordAndCrash(...messages: string[]): Promise<void> {
+    async function recordAndCrash(...messages: (string | Error)[]): Promise<void> {
       const { platform, markFile } = await start();
       const log = new DistinctErrorLog(markFile.errorLog, platform.clock);
       for (const message of messages) {
-        log.record(new Error(message));
+        log.record(typeof message === 'string' ? new Error(message) : message);
       }
       platform.crash();
     }
@@ -228,6 +228,16 @@ describe('a mark file on a simulated host', () => {
       expect(errorsIn(markFile.errorLog)).toEqual([]);
       expect(savedErrors(platform, DIRECTORY)).toMatch(/disk is slow[\s\S]*client is gone/);
       expect(notices).toContainEqual(expect.stringContaining('errors of the last run saved to'));
+    });
+
+    it('raises no alarm for old warnings, unless an error is among them', async () => {
+      const warning = Object.assign(new Error('election started'), { category: 'WARN' });
+      await recordAndCrash(warning);
+      await recordAndCrash(warning, 'the peer has said: WARN - late');
+      expect(notices.join()).not.toMatch(/warning/i);
+      const { platform } = await start();
+      expect(notices).toContainEqual(expect.stringContaining('WARNING: errors of the last run'));
+      expect(savedErrors(platform, DIRECTORY)).toMatch(/election started[\s\S]*election started/);
     });
 
     it('starts although the disk is full, and saves all errors once there is space', async () => {
