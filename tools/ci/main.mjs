@@ -15,7 +15,7 @@ const ALL_VARIANTS = 'env AERON_TEST_ALL_VARIANTS=true';
 const SLOW_TESTS = 'npm test -- --tier=slow --selectProjects';
 /** Machines differ by a factor of three, so a step is stopped only after three times what it may take. */
 const SLOW_MACHINE_FACTOR = 3;
-/** The longest step of the nightly run. Divide one that grows beyond this. */
+/** The longest step of the nightly run, apart from `hour`. Divide one that grows beyond this. */
 const NIGHTLY_STEP_MINUTES = 30;
 
 /**
@@ -106,6 +106,7 @@ const NIGHTLY_STEPS = [
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
   ['upgrade', 'npm run upgrade'],
   ['soak', 'npm run soak -- --minutes 10'],
+  ['hour', 'npm run hour'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 
 function step(name, command, minutes) {

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Says whether a long run was healthy: its figures have levelled off, and it has printed nothing alarming. */
+
+/** From the middle third of a run to the last one, a median may grow by `factor`, or by `slack` if that is more. */
+export const MEASURES = {
+  memory: { label: 'memory without mapped files, MiB', factor: 1.1, slack: 10 },
+  resident: { label: 'memory with mapped files, MiB', factor: 1.1, slack: 10 },
+  descriptors: { label: 'open descriptors', factor: 1, slack: 4 },
+  disk: { label: 'disk, MiB', factor: 1.15, slack: 0 },
+  p99: { label: 'p99 of a publish, ms', factor: 1.5, slack: 5 },
+} as const;
+
+export interface Point {
+  readonly measure: keyof typeof MEASURES;
+  readonly name: string;
+  readonly minute: number;
+  readonly value: number;
+}
+
+export interface Line {
+  readonly name: string;
+  readonly minute: number;
+  readonly text: string;
+}
+
+export interface Restart {
+  readonly name: string;
+  readonly minute: number;
+  readonly isKill: boolean;
+}
+
+/** For so long, a kill is worth warnings. After a planned restart, the member may only say that it catches up. */
+const RESTART_MINUTES = 0.75;
+const CATCHING_UP = /behind the committed log$/;
+const STACK = /^\s+at /;
+/** What a healthy system says. Most warnings carry no label, so each other line counts as one. */
+const ROUTINE = [
+  /^key accepted: /,
+  /^member \d (belongs to the cluster|of the topic server is running|leads|follows)/,
+  /^member \d leaves its term: .*(transfers|has given up its) leadership/,
+  /^its gateway is at /,
+  /^retention deleted /,
+  /^the last run had no error/,
+  // Eight processes share the machine. The report counts these lines, and p99 shows their effect.
+  /^(member|service) \d has paused for /,
+];
+
+/** The first third is left out, because caches, logs and retention fill up in it. */
+export function trendsOf(points: readonly Point[], minutes: number): { text: string; hasLevelled: boolean }[] {
+  const curves = new Map(points.map((point) => [`${point.measure} ${point.name}`, point]));
+  return [...curves.values()].map(({ measure, name }) => {
+    const medianIn = (third: number): number => {
+      const values = points
+        .filter((point) => point.measure === measure && point.name === name)
+        .filter(({ minute }) => Math.floor((3 * minute) / minutes) === third)
+        .map(({ value }) => value);
+      return values.sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
+    };
+    const [middle, last] = [medianIn(1), medianIn(2)];
+    const { label, factor, slack } = MEASURES[measure];
+    return {
+      text: `${name}: ${label}: middleThird=${Math.round(middle)} lastThird=${Math.round(last)}`,
+      hasLevelled: last <= Math.max(factor * middle, middle + slack),
+    };
+  });
+}
+
+/** @returns each line of a stack, and each warning that no restart explains. */
+export function alarmingLines(lines: readonly Line[], restarts: readonly Restart[]): Line[] {
+  const explains = (restart: Restart, { name, minute, text }: Line): boolean =>
+    minute >= restart.minute &&
+    minute < restart.minute + RESTART_MINUTES &&
+    (restart.isKill || (name === restart.name && CATCHING_UP.test(text)));
+  return lines
+    .filter(({ text }) => !ROUTINE.some((pattern) => pattern.test(text)))
+    .filter((line) => STACK.test(line.text) || !restarts.some((restart) => explains(restart, line)));
+}
