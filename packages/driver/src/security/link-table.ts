@@ -145,12 +145,14 @@ export class LinkTable {
     const { encrypted } = this.dependencies;
     for (const link of this.links.values()) {
       link.isClosed = true;
-      if (link.current !== undefined) {
-        link.current.encryptLast(encrypted);
-        this.send(encrypted, SECURITY_OVERHEAD, link.address);
-      }
     }
     for (const session of this.sessions.values()) {
+      const { link, facts } = session;
+      // A session without a link has had no data yet, but its initiator may already use it.
+      if (link === undefined || link.current === session) {
+        session.encryptLast(encrypted);
+        this.send(encrypted, SECURITY_OVERHEAD, (link ?? facts).address);
+      }
       this.endSession(session);
     }
     this.links.clear();

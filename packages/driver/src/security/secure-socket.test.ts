@@ -52,6 +52,17 @@ describe('a session', () => {
     expect(tap.seen.filter(({ content }) => /hello|secret/.test(Buffer.from(content).toString('latin1')))).toEqual([]);
   });
 
+  it('ends at once if its responder closes before the first data', () => {
+    const { scene, a, b } = pair();
+    a.send('hello', b.address);
+    while (sentBy(scene, b.address).length === 0) {
+      scene.elapse(1);
+    }
+    b.socket.close();
+    scene.elapse(5);
+    expect([a.counts.handshakes, b.received, a.socket.keyNameAt(b.address)]).toEqual([1, [], undefined]);
+  });
+
   it('sends a run that is longer than its buffer', () => {
     const { scene, a, b } = connected();
     const texts = ['p', 'q', 'r'].map((letter) => letter.repeat(60_000));

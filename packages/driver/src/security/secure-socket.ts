@@ -194,6 +194,11 @@ export class SecureSocket implements DatagramSocket {
     return session?.canEncrypt(this.runLimit) ? session.facts.peer.name : undefined;
   }
 
+  /** Ends the pause between two attempts at a handshake, because the peer is about to listen. @cold */
+  hastenHandshake(address: SocketAddress): void {
+    this.#linkOf(address).nextAttemptMs = 0;
+  }
+
   /** Keeps it out of the error log that this address can't be reached. @cold */
   tolerateSilence(address: SocketAddress): void {
     this.#linkOf(address).mayBeSilent = true;

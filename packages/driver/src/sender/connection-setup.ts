@@ -13,6 +13,7 @@ import type { SharedPublicationState } from '../shared/shared-publication-state.
 import type { StreamReceivers } from './receiver-liveness.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamFrames } from './stream-frames.ts';
+import type { StreamOutput } from './stream-output.ts';
 
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
@@ -20,11 +21,15 @@ const SETUP_INTERVAL_NS = 100_000_000;
 const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
 /** How long the sender stops following the spies for a receiver that is about to join. */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
+/** A destination is often added just before its receiver listens. So it is invited this often, for this long. */
+const GREETING_INTERVAL_NS = 10_000_000;
+const GREETING_TIME_NS = 500_000_000;
 
 export interface ConnectionSetupOptions {
   readonly spec: SenderPublicationSpec;
   readonly state: SharedPublicationState;
   readonly position: AtomicCounter;
+  readonly output: StreamOutput;
   readonly frames: StreamFrames;
   readonly receivers: StreamReceivers;
   readonly counters: SenderCounters;
@@ -39,6 +44,9 @@ export class ConnectionSetup {
   isRequested = false;
   /** No SETUP is sent until this time. */
   quietUntilNs = Number.NEGATIVE_INFINITY;
+  /** The time of the next SETUP for new destinations; infinite if there are none. */
+  greetAtNs = Number.POSITIVE_INFINITY;
+  readonly #output: StreamOutput;
   readonly #spec: SenderPublicationSpec;
   readonly #state: SharedPublicationState;
   readonly #position: AtomicCounter;
@@ -61,9 +69,12 @@ export class ConnectionSetup {
   #setupPosition = 0;
   #setupDeadlineNs = Number.NEGATIVE_INFINITY;
   #nextRefusalNs = Number.NEGATIVE_INFINITY;
+  #greetingEndNs = 0;
+  #greetingPosition = 0;
 
   constructor(options: ConnectionSetupOptions) {
     const { spec } = options;
+    this.#output = options.output;
     this.#spec = spec;
     this.#state = options.state;
     this.#position = options.position;
@@ -83,6 +94,28 @@ export class ConnectionSetup {
   poll(now: CycleTime): void {
     if (this.isRequested || (!this.hasConnected && this.#mayInvite(now))) {
       this.#sendIfDue(now);
+    }
+  }
+
+  /** A stream that follows its spies must not be held up for a receiver that may never come. */
+  onDestinationAdded(now: CycleTime): void {
+    if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
+      this.greetAtNs = now.ns;
+      this.#greetingEndNs = now.ns + GREETING_TIME_NS;
+      this.#greetingPosition = this.#position.getPlain();
+    }
+  }
+
+  /** Invites the new destinations, until data flows. That makes a receiver ask by itself. See ADR 288. @cold */
+  greet(now: CycleTime): void {
+    const position = this.#position.getPlain();
+    const isOver = now.ns > this.#greetingEndNs || position !== this.#greetingPosition || this.#state.isEndOfStream;
+    const { endpoint } = this.#output;
+    const addresses = isOver ? [] : (endpoint.destinations?.unansweredAddresses() ?? []);
+    this.greetAtNs = addresses.length === 0 ? Number.POSITIVE_INFINITY : now.ns + GREETING_INTERVAL_NS;
+    if (addresses.length > 0) {
+      endpoint.hastenHandshakes(addresses);
+      this.#send(position, now);
     }
   }
 
@@ -170,16 +203,21 @@ export class ConnectionSetup {
       this.#invitationNs = now.ns;
       this.#invitationPosition = position;
     }
+    this.#send(position, now);
+    // Keep sending SETUP frames until a receiver is connected.
+    if (this.#receivers.hasReceivers) {
+      this.isRequested = false;
+    }
+  }
+
+  #send(position: number, now: CycleTime): void {
     if (now.ns > this.#setupDeadlineNs) {
       this.#setupPosition = position;
     }
     this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
-    if (!this.#frames.sendSetup()) {
+    // A connected socket refuses one datagram after each one that has met a closed port, also of another stream.
+    if (!this.#frames.sendSetup() && !this.#frames.sendSetup()) {
       this.#counters.onShortSend();
-    }
-    // Keep sending SETUP frames until a receiver is connected.
-    if (this.#receivers.hasReceivers) {
-      this.isRequested = false;
     }
   }
 

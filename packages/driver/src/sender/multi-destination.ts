@@ -226,6 +226,11 @@ export class MultiDestination {
     }
   }
 
+  /** The destinations from which no status message has come yet. @cold */
+  unansweredAddresses(): SocketAddress[] {
+    return this.#destinations.flatMap(({ address, isReceiverIdKnown }) => (isReceiverIdKnown ? [] : (address ?? [])));
+  }
+
   /** Whether this receiver gets nothing any more, because a command has removed its destinations. @cold */
   wasRemoved(idLow: number, idHigh: number): boolean {
     const isIts = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>

@@ -237,6 +237,21 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
+  /** Called for a new manual destination. @cold */
+  onDestinationAdded(): void {
+    for (const publication of this.#publications) {
+      publication.onDestinationAdded();
+    }
+  }
+
+  /** No-op without keys. @cold */
+  hastenHandshakes(addresses: readonly SocketAddress[]): void {
+    const { data } = this.sockets;
+    if (data instanceof SecureSocket) {
+      addresses.forEach((address) => void data.hastenHandshake(address));
+    }
+  }
+
   /** @cold */
   addPublication(publication: SenderPublication): void {
     const { streamId, sessionId } = publication.spec;

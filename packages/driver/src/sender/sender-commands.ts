@@ -327,6 +327,7 @@ export class SenderCommands {
       const destinations = this.#destinationsOf(command.endpointId);
       if (command.kind === 'add-send-destination') {
         destinations.add(command.destinationId, endpointOf(command.uri), command.address);
+        this.#find(command.endpointId)?.onDestinationAdded();
       } else if (command.kind === 'remove-send-destination') {
         destinations.remove(endpointOf(command.uri), command.address);
       } else {

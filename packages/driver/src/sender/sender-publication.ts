@@ -165,6 +165,9 @@ export class SenderPublication {
     if (this.#setup.isRequested || !this.#setup.hasConnected) {
       this.#setup.poll(now);
     }
+    if (now.ns >= this.#setup.greetAtNs) {
+      this.#setup.greet(now);
+    }
     const shortSendCount = this.#counters.shortSendCount;
     let bytesSent = dataSender.send();
     const hasSent = bytesSent > 0;
@@ -231,7 +234,9 @@ export class SenderPublication {
     if (this.#setup.quietUntilNs >= now.ns) {
       dueNs = Math.min(dueNs, this.#setup.quietUntilNs);
     }
-    if (dueNs + 1 < job.deadlineNs) {
+    if (this.#setup.greetAtNs !== Number.POSITIVE_INFINITY) {
+      job.wakeAt(Math.min(dueNs + 1, this.#setup.greetAtNs));
+    } else if (dueNs + 1 < job.deadlineNs) {
       job.wakeAt(dueNs + 1, this.#slackNs);
     }
   }
@@ -258,6 +263,11 @@ export class SenderPublication {
   /** Called when a receiver is about to join. */
   expectReceiver(): void {
     this.#setup.expectReceiver(this.#clock.now);
+  }
+
+  onDestinationAdded(): void {
+    this.#setup.onDestinationAdded(this.#clock.now);
+    this.#wake();
   }
 
   /** Called when a receiver requests a SETUP. This neither changes the limit nor connects the stream. */

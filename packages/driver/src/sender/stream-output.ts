@@ -25,6 +25,7 @@ export interface OutputEndpoint {
   sendTo(buffer: AtomicBuffer, offset: number, length: number, address: SocketAddress): number;
   sendRun(buffer: AtomicBuffer, offset: number, run: TermRun): number;
   sendRunTo(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress): number;
+  hastenHandshakes(addresses: readonly SocketAddress[]): void;
   removePublication(publication: { readonly spec: SenderPublicationSpec }): void;
 }
 
