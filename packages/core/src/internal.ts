@@ -70,6 +70,7 @@ export * from './mark-file/mark-file-header.ts';
 export * from './platform/durable-files.ts';
 export * from './platform/node/configured-module.ts';
 export { DATAGRAM_TRANSPORTS } from './platform/node/datagram/choose-transport.ts';
+export { preferArenas } from './platform/node/mapping/arenas.ts';
 export * from './platform/node/mapping/choose-mapper.ts';
 export * from './platform/node/native/bind-koffi.ts';
 export * from './platform/node/node-platform.ts';

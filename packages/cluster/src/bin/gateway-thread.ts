@@ -2,7 +2,7 @@
 /** Module of the worker thread in which `serve` runs the gateway. Only this thread loads its libraries. */
 import { DriverShutdownError } from '@aeron/client/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
+import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
 import { listen, Relay } from '@aeron/gateway/server';
 import { portableHost } from '@aeron/services/internal';
 import { ClusterClient } from '../client/cluster-client.ts';
@@ -13,6 +13,7 @@ import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
 import { membersOf } from '../launcher/port-plan.ts';
 
 void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
+  preferArenas();
   const host = portableHost(onError);
   const relay = new Relay(
     host,

@@ -136,6 +136,28 @@ const newLeadershipTerm: NewLeadershipTerm = {
   isStartup: false,
 };
 
+describe('a follower that has heard of a leadership transfer', () => {
+  const logPosition = LOG_POSITION + 96;
+  const ofLeader = canvass({ logLeadershipTermId: 3, leadershipTermId: 3, logPosition });
+  const follower = () =>
+    new LoneMember()
+      .step(newLeadershipTerm)
+      .step({ type: 'logJoined' })
+      .step({ type: 'LeadershipTransfer', leadershipTermId: 3, logPosition, leaderMemberId: 1, transfereeMemberId: 2 });
+
+  it('reads its term to the end, and then leaves it without a tick', () => {
+    const { rules } = follower().step(ofLeader);
+    expect(rules.electionState).toBe('CLOSED');
+    rules.step(0, { type: 'logProgress', recordedPosition: logPosition, polledPosition: LOG_POSITION });
+    rules.step(0, { type: 'logProgress', recordedPosition: logPosition, polledPosition: logPosition });
+    expect(rules.electionState).toBe('INIT');
+  });
+
+  it('waits for that end for one election timeout', () => {
+    expect(follower().step(ofLeader, SETTINGS.electionTimeoutMs).rules.electionState).toBe('CANVASS');
+  });
+});
+
 describe('a vote', () => {
   it('is on disk before it is sent, and is given once per term', () => {
     const member = new LoneMember().step(requestVote({}));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules for all follower states: the member reports its log position, and watches the leader's heartbeats. */
+import { isFinishingTerm } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
@@ -22,7 +23,7 @@ export const following: StateRules = {
   RequestVote: joinMixedBallot,
   CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
     const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
-    if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId) {
+    if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId && !isFinishingTerm(member)) {
       startElection(member, `member ${leaderMemberId} has given up its leadership`);
       onDeparted(member, leaderMemberId);
     }

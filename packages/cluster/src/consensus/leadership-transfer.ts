@@ -31,7 +31,12 @@ export const leadershipTransferRules: Handlers = {
   transferLeadership,
   changeMembers,
   configurationHeard,
-  LeadershipTransfer: onLeadershipTransfer,
+  LeadershipTransfer: (member, message) => {
+    onLeadershipTransfer(member, message);
+    leaveEndedTerm(member);
+  },
+  // The ticks of a follower in a steady term can be 100 ms apart.
+  logProgress: leaveEndedTerm,
   tick: (member) => {
     awaitTransferee(member);
     leaveEndedTerm(member);
@@ -262,6 +267,13 @@ function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void
       deadlineMs: member.nowMs + member.settings.electionTimeoutMs,
     };
   }
+}
+
+/** Whether a follower reads the live log of a term whose end has just been announced. */
+export function isFinishingTerm(member: Member): boolean {
+  const { announcedTransfer, electionState, leadershipTermId } = member;
+  const isAnnounced = announcedTransfer?.message.leadershipTermId === leadershipTermId;
+  return isAnnounced && electionState === 'CLOSED' && transfereeId(member) !== NULL_VALUE;
 }
 
 /** A follower first reads the term to its end. That saves a replay from the archive. */

@@ -6,6 +6,7 @@
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
 import { type Agent, ConfigurationError, type ErrorHandler } from '@aeron/core';
@@ -16,6 +17,7 @@ import {
   type Job,
   type MappedFile,
   nodePlatform,
+  preferArenas,
   resolveSettings,
   runAgent,
   Schedule,
@@ -43,6 +45,9 @@ const IN_ONE_THREAD = {
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
 
+/** A former leader follows for this long. The quorum may need it until the other followers have joined the new log. */
+export const FOLLOW_AFTER_TRANSFER_MS = 300;
+
 export interface ClusterNodeOptions {
   /** A part that is left out runs in another process. */
   readonly parts: readonly NodePart[];
@@ -67,6 +72,7 @@ export interface ClusterNodeOptions {
  * @throws what the parts throw.
  */
 export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
+  preferArenas();
   const node = new NodeLauncher(options);
   const parts = await startParts(node.starts());
   let closing: Promise<void> | undefined;
@@ -136,7 +142,7 @@ class NodeLauncher {
   async transferLeadership(): Promise<void> {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
-      await module.transferLeadership().catch(this.#options.onError);
+      await module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#options.onError);
     }
   }
 

@@ -10,7 +10,7 @@ import { resolve } from 'node:path';
 import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import { nodePlatform, preferArenas, type SettingsTable } from '@aeron/core/internal';
 import type { GatewayOptions } from '@aeron/gateway';
 import type { Definition, Shape } from '@aeron/services/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
@@ -137,6 +137,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
   limitHeapGrowth();
+  preferArenas();
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
       ...withNodeDefaults(sources), // the default limits of the service follow from the storage reserve

@@ -72,12 +72,13 @@ export class ClientSide {
     readonly nowNs: number;
   }): void {
     this.#open.onElectionCompleted();
-    if (isLeader) {
-      this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
-    }
     this.#requests.isBetweenTerms = false;
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
+    }
+    // The media driver works in order. So ingress listens before a client learns of this leader, and sends its SETUP.
+    if (isLeader) {
+      this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
     }
     this.readers.onElectionCompleted();
   }

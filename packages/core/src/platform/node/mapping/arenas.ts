@@ -50,6 +50,14 @@ function cancelling(unmap: () => void): () => void {
   };
 }
 
+/**
+ * Puts all further long mappings of this thread into arenas. The first of them then pays for the collection, and not
+ * those that an election needs. See ADR 288.
+ */
+export function preferArenas(): void {
+  singleCount = SINGLE_COUNT;
+}
+
 /** Whether the next mapping of this length belongs in an arena. */
 export function needsArena(length: number): boolean {
   return isLong(length) && singleCount >= SINGLE_COUNT;
