@@ -26,7 +26,8 @@ import { installTestBuild, NEW_HEADER } from './test-build.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const NEW_LEVEL = ENGINE.newestLevel + 1;
-const PROBE_PAUSE_MS = 20;
+/** For the longest call of a planned restart. That depends on free processors, so a miss does not fail the run. */
+const TARGET_MS = 250;
 /** A member runs for this long before the next one is restarted. */
 const CALM_MS = 3000;
 const PLAN = {
@@ -41,6 +42,7 @@ const folders = { old: resolve(process.argv[2] ?? ROOT), new: installTestBuild(R
 type Build = keyof typeof folders;
 const KINDS = (['old', 'new'] as const).flatMap((build) => (['udp', 'thin'] as const).map((way) => ({ build, way })));
 const pathOf = (build: Build, file: string) => join(folders[build], 'node_modules', '@aeron', 'topics', 'dist', file);
+const libraryOf = (build: Build) => pathToFileURL(pathOf(build, 'index.js')).href;
 
 const directory = mkdtempSync(join(tmpdir(), 'aeron-upgrade-'));
 const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
@@ -66,10 +68,12 @@ const workload = new TopicWorkload(
   },
   PLAN,
 );
-const longestMs = { udp: 0, thin: 0 };
-let isProbing = true;
+const plannedMs = { leader: 0, follower: 0 };
 await workload.start();
-const probes = KINDS.map(probe);
+const kinds = KINDS.map((kind) => ({ ...kind, library: libraryOf(kind.build) }));
+const probes = new Child(join(import.meta.dirname, 'probes.mjs'), [JSON.stringify({ peers, kinds })]);
+const probed = probes.ended.then(({ code, stderr }) => deepStrictEqual(code, 0, `a probe has failed:\n${stderr}`));
+await until(() => probes.stdout !== '', 'the probes have connected', 120_000);
 
 await roll('new');
 await expectLevel(oldLevel, undefined);
@@ -86,13 +90,17 @@ await stop(0, 'SIGTERM');
 match((await start(0, 'old').ended).stderr, /too old for the engine level/);
 await restart(0, 'new', 'SIGTERM');
 
-isProbing = false;
-const probeCounts = await Promise.all(probes);
+probes.process.stdin?.end();
+await probed;
 await workload.finish(120_000);
 requireCorrect(workload.history);
 await Promise.all(peers.map((_, id) => stop(id, 'SIGTERM')));
 rmSync(directory, { recursive: true });
-console.log(`publishes=${workload.confirmedCount} probes=${probeCounts}\n1 passed, 0 failed`);
+for (const [role, longestMs] of Object.entries(plannedMs)) {
+  const verdict = longestMs <= TARGET_MS ? 'meets' : 'misses';
+  console.log(`a planned restart of a ${role} ${verdict} the target: longestCallMs=${longestMs} targetMs=${TARGET_MS}`);
+}
+console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('\n').length - 1}\n1 passed, 0 failed`);
 process.exit(0);
 
 function start(id: number, build: Build): Child {
@@ -111,7 +119,7 @@ async function stop(id: number, signal: NodeJS.Signals): Promise<void> {
 }
 
 async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClient> {
-  const library: typeof topics = await import(pathToFileURL(pathOf(build, 'index.js')).href);
+  const library: typeof topics = await import(libraryOf(build));
   const options = { errorHandler: () => undefined, connectTimeoutMs: 120_000 };
   const ports = peers.map((peer) => Number(peer.split(':')[1]));
   return way === 'udp'
@@ -119,16 +127,10 @@ async function connect({ build, way }: (typeof KINDS)[0]): Promise<WorkloadClien
     : connectThroughTunnel(ports, (url) => library.connect({ ...options, url }));
 }
 
-/** Makes one call after the other. A failure, a gap or a repeat ends the run. */
-async function probe(kind: (typeof KINDS)[0]): Promise<number> {
-  const topic = await (await connect(kind)).topic(`probe-${kind.build}-${kind.way}`);
-  let count = 0;
-  for (; isProbing; await delay(PROBE_PAUSE_MS)) {
-    const startMs = performance.now();
-    deepStrictEqual((await topic.publish('probe')).offset, count++);
-    longestMs[kind.way] = Math.max(longestMs[kind.way], Math.round(performance.now() - startMs));
-  }
-  return count;
+/** Of the calls that the probes have printed from this offset on. */
+function longestCallMs(way: string, offset: number): number {
+  const calls = probes.stdout.slice(offset).matchAll(new RegExp(`${way} (\\d+)`, 'g'));
+  return [...calls].reduce((longestMs, [, durationMs]) => Math.max(longestMs, Number(durationMs)), 0);
 }
 
 async function roll(build: Build): Promise<void> {
@@ -140,7 +142,7 @@ async function roll(build: Build): Promise<void> {
 async function restart(id: number, build: Build, signal: NodeJS.Signals): Promise<void> {
   await delay(CALM_MS);
   const role = operator.cluster.session?.leaderMemberId === id ? 'leader' : 'follower';
-  Object.assign(longestMs, { udp: 0, thin: 0 });
+  const offset = probes.stdout.length;
   await stop(id, signal);
   const member = start(id, build);
   members[id] = member;
@@ -149,6 +151,10 @@ async function restart(id: number, build: Build, signal: NodeJS.Signals): Promis
     const all = await operator.cluster.members();
     return all.every(({ isInStep }) => isInStep) && (all[id]?.build === 'test') === (build === 'new');
   }, `member ${id} has caught up`);
+  const longestMs = { udp: longestCallMs('udp', offset), thin: longestCallMs('thin', offset) };
+  if (signal === 'SIGTERM') {
+    plannedMs[role] = Math.max(plannedMs[role], longestMs.udp, longestMs.thin);
+  }
   console.log(`${signal} of the ${role} ${id}, to the ${build} build: longestCallMs=${JSON.stringify(longestMs)}`);
 }
 
