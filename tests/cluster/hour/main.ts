@@ -5,8 +5,8 @@
  *
  *     npm run hour -- [MINUTES]
  *
- * A shorter run has each kind of event too, but its figures may not level off. The plot, its points and all printed lines go
- * to `.build/hour`.
+ * A shorter run has each kind of event too, but its figures may not level off. The plot, its points and all
+ * printed lines go to `.build/hour`.
  */
 import { strictEqual } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
