@@ -106,6 +106,27 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
+it('refuses by name what a newer release has written, and serves a client that offers both versions', async () => {
+  const { url, page, open } = await start({ peersFile });
+  const tooNew = (format: string) => ({
+    code: 'FORMAT_TOO_NEW',
+    message: expect.stringContaining(`${format} version=2`),
+  });
+  const get = (headers: Record<string, string>) => http(page, { token: shop.token, headers });
+  expect(await get({ 'aeron-version': '2' })).toMatchObject({ status: 400, body: tooNew('aeron-http') });
+  expect((await get({ 'aeron-version': '1' })).status).toBe(200);
+  const [, response] = await once(new WebSocket(url, 'aeron.v2'), 'unexpected-response');
+  expect(JSON.parse((await response.toArray()).join(''))).toMatchObject(tooNew('aeron-gateway'));
+  const socket = new WebSocket(url, ['aeron.v2', GATEWAY_PROTOCOL]);
+  await once(socket, 'open');
+  socket.close();
+  const token = `${Buffer.from('{"typ":"aeron-key-2+jwt"}').toString('base64url')}.e30.x`;
+  expect((await open(token)).first).toEqual(refused('UNAUTHENTICATED', 'format=aeron-key version=2'));
+  await expect(start({ peersFile: write('newer', 'aeron-peers-2\n') })).rejects.toThrow('aeron-peers version=2');
+  const revokedFile = write('newer', 'aeron-revocations-2\n');
+  await expect(start({ peersFile, revokedFile })).rejects.toThrow('aeron-revocations version=2');
+});
+
 describe('tokens', () => {
   it('of any key name that key', async () => {
     const keys = Array.from({ length: 16 }, (_, index) => newKey(`k${index}`));

@@ -57,6 +57,7 @@ export * from './protocol/generated/index.ts';
 export * from './protocol/ip-address.ts';
 export * from './protocol/resolution-entry.ts';
 export { markHeaderProblem, wrapMarkHeader } from './sbe/mark-header.ts';
+export * from './sbe/newer-message.ts';
 export * from './status/archive-counters.ts';
 export * from './status/client-thread.ts';
 export * from './status/cluster-codes.ts';

@@ -68,7 +68,7 @@ async function loseLastCommit(
 
 it.each<[string, Damage]>([
   ['nothing else', () => undefined],
-  ['a flipped bit in its commit file', ({ disk }) => disk.flip(COMMIT_FILE, 20)],
+  ['a flipped bit in its commit file', ({ disk }) => disk.flip(COMMIT_FILE, 64 + 20)],
   ['a block of noise in its commit file', ({ disk }) => disk.overwrite(COMMIT_FILE, 0, new Uint8Array(512).fill(7))],
   ['neither segment nor commit file', ({ disk }) => [SEGMENT, COMMIT_FILE].map((path) => disk.delete(path))],
   ['a commit file that is lost again during the repair', loseCommitFileTwice],

@@ -81,12 +81,12 @@ function onSite(nodes: number, script: (site: Site) => Promise<void>, allowsNode
 const FILES: Record<string, (site: Site, node: Node) => [string, number]> = {
   'recording.log': () => ['/data/cluster/recording.log', 8],
   'node-state.dat': () => ['/data/cluster/node-state.dat', 27],
-  'a state copy': () => ['/data/cluster/member-state-0.dat', 24],
+  'a state copy': () => ['/data/cluster/member-state-0.dat', 160 + 24],
   'the mark file of the module': () => ['/data/cluster/cluster-mark.dat', 10],
   'the mark file of the service': () => ['/data/cluster/cluster-mark-service-0.dat', 13],
   'the mark file of the archive': () => ['/data/archive/archive-mark.dat', 10],
   'the catalog': () => ['/data/archive/archive.catalog', 113],
-  'the commit file of the log': (site, node) => [`/data/archive/${site.recordingId(node)}.commit`, 20],
+  'the commit file of the log': (site, node) => [`/data/archive/${site.recordingId(node)}.commit`, 64 + 20],
   'the log': (site, node) => [
     site.segment(node),
     Buffer.from(node.disk.copy(site.segment(node)).data).lastIndexOf('one more'),

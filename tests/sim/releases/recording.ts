@@ -44,7 +44,7 @@ function noteStates(states: States): NonNullable<TypedServiceOptions['onEntry']>
   };
 }
 
-function filesOf({ world }: SimulatedCluster, host: string, directory: string): Files {
+export function filesOf({ world }: SimulatedCluster, host: string, directory: string): Files {
   const { disk } = world.host(host);
   return Object.fromEntries(
     disk.filesBelow(directory).map((path) => {

@@ -10,7 +10,7 @@
  *     client  claims (even → odd) ─▶ writes request ─▶ releases (odd → even) ─▶ waits for the answer
  *     reader  sees an even generation without an answer ─▶ executes ─▶ writes answer ─▶ stores the generation
  */
-import { AeronError, AtomicBuffer, type MappedFile, type Platform } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, FORMATS, type MappedFile, newerVersion, type Platform } from '@aeron/core/internal';
 
 const CONTROL_FILE_NAME = 'events.dat';
 const CONTROL_FILE_LENGTH = 64 * 1024;
@@ -18,7 +18,7 @@ const MAX_REQUEST_LENGTH = 16 * 1024;
 const MAX_ANSWER_LENGTH = 32 * 1024;
 
 const MAGIC = 0x43564541; // AEVC
-const VERSION = 1;
+const VERSION = FORMATS.eventControl.version;
 const MAGIC_OFFSET = 0;
 const VERSION_OFFSET = 4;
 const PID_OFFSET = 8;
@@ -64,10 +64,18 @@ export class ControlFile {
   }
 
   /**
-   * @throws AeronError FILE_ACCESS when there is no file; CONFIGURATION for an invalid file, or one of another version.
+   * @throws AeronError FILE_ACCESS when there is no file; CONFIGURATION for an invalid file; FORMAT_TOO_NEW.
    */
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
+    const head = new DataView(file.memory, file.memoryOffset, file.length);
+    const isOurs = file.length >= VERSION_OFFSET + 4 && head.getInt32(MAGIC_OFFSET, true) === MAGIC;
+    const newer =
+      isOurs && newerVersion(FORMATS.eventControl, head.getInt32(VERSION_OFFSET, true), `path=${file.path}`);
+    if (newer) {
+      file.unmap();
+      throw newer;
+    }
     if (file.length !== CONTROL_FILE_LENGTH) {
       file.unmap();
       throw new AeronError('CONFIGURATION', `invalid event control file: path=${file.path} length=${file.length}`);

@@ -156,3 +156,10 @@ describe('control of event logging', () => {
     scene.server.close();
   });
 });
+
+it('refuses the file of a newer release by name, whatever its length', () => {
+  const { tool } = newScene();
+  tool.files.createDirectories('/newer');
+  tool.files.write(controlFilePath('/newer'), Buffer.from('AEVC\x02\0\0\0'));
+  expect(() => ControlFile.open(tool, '/newer')).toThrow('format=AEVC version=2');
+});

@@ -23,6 +23,7 @@ import {
   createRingQueueMemory,
   INT32_MAX,
   type MarkFile,
+  refuseNewerFiles,
   type Server,
   ServerErrors,
   startWithMarkFile,
@@ -80,6 +81,7 @@ interface Resources {
  */
 export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
   const { platform, config, hooks, signal } = setup;
+  refuseNewerFiles(platform.files, config.archiveDirectoryName);
   platform.files.createDirectories(config.archiveDirectoryName);
   platform.files.createDirectories(config.markFileDirectoryName);
   return startWithMarkFile(

@@ -3,14 +3,22 @@
  * The commit file `<recordingId>.commit` of a protected recording. The reference ignores it.
  *
  * ```
- * 0                    512      4096
- * | confirmation twice | unused | record | record | …
+ * 0             64                   512      4096
+ * | stamp twice | confirmation twice | unused | record | record | …
  * ```
  *
  * The recorder writes the confirmation in place, and the catalog appends the records. Both are lines with a checksum
  * and JSON. The last intact record counts.
  */
-import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  type Files,
+  FORMATS,
+  refuseNewerStamps,
+  type StoredForm,
+  stampsOf,
+  storedForm,
+} from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
@@ -60,6 +68,38 @@ export interface CommitFileContent {
   readonly record: CommitRecord | undefined;
 }
 
+const STAMPS = stampsOf(FORMATS.commitFile, FORMATS.commitFile);
+const CONFIRMATION = storedForm<Confirmation>({ position: 'position', epoch: 'epoch', boot: 'boot' });
+
+const RECORD = storedForm<CommitRecord>({
+  generation: 'generation',
+  descriptor: [
+    'descriptor',
+    {
+      controlSessionId: 'controlSessionId',
+      correlationId: 'correlationId',
+      recordingId: 'recordingId',
+      startTimestamp: 'startTimestamp',
+      stopTimestamp: 'stopTimestamp',
+      startPosition: 'startPosition',
+      stopPosition: 'stopPosition',
+      initialTermId: 'initialTermId',
+      segmentFileLength: 'segmentFileLength',
+      termBufferLength: 'termBufferLength',
+      mtuLength: 'mtuLength',
+      sessionId: 'sessionId',
+      streamId: 'streamId',
+      strippedChannel: 'strippedChannel',
+      originalChannel: 'originalChannel',
+      sourceIdentity: 'sourceIdentity',
+      state: 'state',
+    },
+  ],
+  durablePosition: 'durablePosition',
+  spans: ['spans', { position: 'position', minEpoch: 'minEpoch', maxEpoch: 'maxEpoch' }],
+  damage: ['damage', { position: 'position', end: 'end', reason: 'reason' }],
+});
+
 export function damageText(recordingId: number, { position, end, reason }: Damage): string {
   return `recording is damaged: recordingId=${recordingId} position=${position} end=${end}: ${reason}`;
 }
@@ -78,33 +118,39 @@ export function listCommitFiles(files: Files, directory: string): number[] {
 
 /** The line begins with a line break too, which separates it from a torn one. */
 export function encodeCommitRecord(record: CommitRecord): Uint8Array {
-  const json = JSON.stringify(record, (_key, each) => (typeof each === 'bigint' ? { bigint: String(each) } : each));
+  const json = JSON.stringify(RECORD.encode(record), (_key, each) =>
+    typeof each === 'bigint' ? { bigint: String(each) } : each,
+  );
   return Buffer.from(lineOf(json));
 }
 
 /** Fills the first sector of `head`. The line is there twice, so that a flipped bit does not lose it. */
-export function putConfirmation(head: Uint8Array, { position, epoch, boot }: Confirmation): Uint8Array {
-  const line = lineOf(JSON.stringify({ position, epoch, boot }));
-  return head.fill(0, encoder.encodeInto(line + line, head).written, SECTOR_LENGTH);
+export function putConfirmation(head: Uint8Array, confirmation: Confirmation): Uint8Array {
+  const line = lineOf(JSON.stringify(CONFIRMATION.encode(confirmation)));
+  head.set(STAMPS);
+  const { written } = encoder.encodeInto(line + line, head.subarray(STAMPS.length));
+  return head.fill(0, STAMPS.length + written, SECTOR_LENGTH);
 }
 
+/** A damaged stamp loses nothing, because each line has a checksum. @throws AeronError FORMAT_TOO_NEW. */
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {
   const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
-  const record = lastIntactLine<CommitRecord>(content.subarray(COMMIT_RECORDS_OFFSET));
+  refuseNewerStamps(content, path);
+  const record = lastIntactLine(RECORD, content.subarray(COMMIT_RECORDS_OFFSET));
   const head = content.subarray(0, SECTOR_LENGTH);
   return {
-    confirmation: lastIntactLine<Confirmation>(head),
+    confirmation: lastIntactLine(CONFIRMATION, head),
     isBlank: head.every((byte) => byte === 0),
     record: record?.descriptor?.recordingId === recordingId ? record : undefined,
   };
 }
 
-function lastIntactLine<Value>(bytes: Buffer): Value | undefined {
+function lastIntactLine<Value>(form: StoredForm<Value>, bytes: Buffer): Value | undefined {
   for (const line of bytes.toString().split('\n').reverse()) {
     const json = line.slice(line.indexOf(' ') + 1);
     if (json.startsWith('{') && line.startsWith(`${checkOf(json)} `)) {
-      return JSON.parse(json, (_key, each) => (each?.bigint === undefined ? each : BigInt(each.bigint)));
+      return form.decode(JSON.parse(json, (_key, each) => (each?.bigint === undefined ? each : BigInt(each.bigint))));
     }
   }
   return undefined;

@@ -49,7 +49,7 @@ describe('the time index of a recording', () => {
       [3000, 200],
     ]);
     expect(positionAt(2500)).toBe(200);
-    expect(platform.files.length(PATH)).toBe(16);
+    expect(platform.files.length(PATH)).toBe(32 + 16);
   });
 
   it('goes on with an extended recording, without what was truncated', () => {

@@ -4,14 +4,23 @@
  * `<recordingId>.time` lies beside the segments, and has an entry for each second in which the recording has grown:
  *
  * ```
- * | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
+ * | stamp (32 bytes) | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
  * ```
  *
  * An entry says that everything before its position was recorded before its time. Missing entries do no harm: a search
  * then finds an earlier position. So the file is never synced, and recordings of other archives, which have no such
  * file, can be searched, too.
  */
-import { AtomicBuffer, type Files, type OpenFile, withOpenFile } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  behindStamps,
+  type Files,
+  FORMATS,
+  type OpenFile,
+  STAMP_LENGTH,
+  stampsOf,
+  withOpenFile,
+} from '@aeron/core/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { SegmentStore } from './segment-store.ts';
 
@@ -25,6 +34,7 @@ const FILE_TIME_ERROR_MS = 1000;
 /** The entries that one answer to another archive has. They fit a message at the shortest term length. */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
+const STAMP = stampsOf(FORMATS.timeIndex);
 const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
 
 /** Name of the file. */
@@ -59,8 +69,9 @@ export class TimeIndexWriter {
     this.#position = position;
     entry.putInt64(0, epochMs);
     entry.putInt64(POSITION_OFFSET, position);
-    this.#file.write(this.#length, entry.bytes, 0, ENTRY_LENGTH);
-    this.#length += ENTRY_LENGTH;
+    const bytes = this.#length === 0 ? Buffer.concat([STAMP, entry.bytes]) : entry.bytes;
+    this.#file.write(this.#length, bytes, 0, bytes.length);
+    this.#length += bytes.length;
     return true;
   }
 
@@ -87,7 +98,8 @@ export function readTimes({ files, directory }: SegmentStore, recordingId: numbe
   }
   return withOpenFile(files, path, 'read', (file) => {
     const bytes = new Uint8Array(MAX_READ_LENGTH);
-    const length = file.read(lastEntry(file, (_, each) => each <= position).end, bytes, 0, bytes.length);
+    const { end } = lastEntry(file, (_, each) => each <= position);
+    const length = end === 0 ? 0 : file.read(end, bytes, 0, bytes.length);
     return bytes.subarray(0, length - (length % ENTRY_LENGTH));
   });
 }
@@ -160,11 +172,23 @@ function positionBySegments(store: SegmentStore, recording: Searched, epochMs: n
   return complete === undefined ? 0 : complete + segmentFileLength;
 }
 
-/** Searches for the last entry for which a condition holds. @returns its position and its end in the file, or zeros. */
+/**
+ * Searches for the last entry for which a condition holds. A file without an intact stamp counts as empty.
+ *
+ * @returns its position, or 0, and the place of the next entry in the file, which is 0 without a stamp.
+ */
 function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
+  const length = file.length();
+  const stamp = new Uint8Array(STAMP_LENGTH);
+  if (length >= STAMP_LENGTH) {
+    file.read(0, stamp, 0, STAMP_LENGTH);
+  }
+  if (behindStamps(STAMP, stamp, file.path) === undefined) {
+    return { position: 0, end: 0 };
+  }
   let position = 0;
-  let low = 0;
-  let high = Math.floor(file.length() / ENTRY_LENGTH);
+  let low = STAMP_LENGTH / ENTRY_LENGTH;
+  let high = Math.floor(length / ENTRY_LENGTH);
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     file.read(middle * ENTRY_LENGTH, entry.bytes, 0, ENTRY_LENGTH);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The catalog as tools read it: without changing anything, also under a running archive. */
 import { CATALOG_HEADER_VERSION_OFFSET, RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET } from '@aeron/codecs/archive';
-import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, refuseNewerFiles } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -41,6 +41,7 @@ export function readCatalog({ ports, directory }: ArchiveToolCall): CatalogView 
   if (ports.files.kind(path) !== 'file') {
     throw new AeronError('FILE_ACCESS', `not an archive directory: there is no ${path}`);
   }
+  refuseNewerFiles(ports.files, directory);
   const content = new AtomicBuffer(ports.files.read(path));
   const { entries: found, problems } = scanCatalog(content);
   const recordings = found.map(({ offset }) => readEntry(content, offset));

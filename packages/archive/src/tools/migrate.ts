@@ -9,7 +9,14 @@
  */
 import { CATALOG_HEADER_VERSION_OFFSET } from '@aeron/codecs/archive';
 import { composeVersion, majorVersion, minorVersion, patchVersion } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, replaceFile } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  decodeStampedJson,
+  encodeStampedJson,
+  FORMATS,
+  replaceFile,
+} from '@aeron/core/internal';
 import { existingLayout } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
@@ -79,7 +86,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
   const isInterrupted = ports.files.kind(journal) === 'file';
   const renames = isInterrupted ? readJournal(call, journal) : planRenames(call, newPosition);
   if (!isInterrupted) {
-    replaceFile(ports.files, journal, new TextEncoder().encode(JSON.stringify(renames)));
+    replaceFile(ports.files, journal, encodeStampedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
     // The names after it are free, so a target that exists is the renamed file.
@@ -125,8 +132,8 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
 
 /** @throws AeronError FILE_ACCESS for the empty journal of the reference, which does not say what is left to do. */
 function readJournal({ ports }: ArchiveToolCall, journal: string): readonly Rename[] {
+  const renames = decodeStampedJson(FORMATS.migration, ports.files.read(journal), journal) as readonly Rename[];
   try {
-    const renames = JSON.parse(new TextDecoder().decode(ports.files.read(journal))) as readonly Rename[];
     for (const [from, to] of renames) {
       if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {
         throw new Error(`the journal renames a file that is not a segment: from=${from} to=${to}`);

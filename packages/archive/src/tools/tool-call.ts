@@ -3,7 +3,14 @@
 
 import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile, type Platform } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  findMarkDirectory,
+  lockUnusedMarkFile,
+  type Platform,
+  refuseNewerFiles,
+} from '@aeron/core/internal';
 import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
@@ -81,6 +88,7 @@ export function isArchiveRunning(call: ArchiveToolCall): boolean {
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */
 export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Promise<T>): Promise<T> {
+  refuseNewerFiles(call.ports.files, call.directory);
   const unlock = lockDirectory(call);
   if (unlock === undefined && !call.isForced) {
     const path = markFilePath(call);

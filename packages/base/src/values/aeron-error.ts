@@ -126,6 +126,7 @@ export const ERROR_CODES = {
   LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
   STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full.' },
   FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
+  FORMAT_TOO_NEW: { category: 'ERROR', doc: 'A newer release has written the file or message. Install that release.' },
   MAPPING: { category: 'ERROR', doc: 'A file could not be mapped into memory.' },
   INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
   INVALID_MESSAGE: {

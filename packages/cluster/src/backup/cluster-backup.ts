@@ -15,6 +15,7 @@ import {
   type MarkFile,
   polling,
   type RunningServer,
+  refuseNewerFiles,
   runServer,
   type Server,
   ServerErrors,
@@ -112,6 +113,7 @@ function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Pro
   const { config, notice, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
   const facts = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
+  refuseNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(facts.markDirectory);
   const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });

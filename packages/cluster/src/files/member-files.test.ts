@@ -55,7 +55,7 @@ function start(seed = 1) {
 it.each([
   [RECORDING_LOG_NAME, 256],
   [NODE_STATE_FILE_NAME, 64],
-  [COPY_NAMES[0], 48],
+  [COPY_NAMES[0], 160 + 48],
 ])('survives a flipped bit in each byte of %s', (name, length) => {
   const { world, member, open } = start();
   for (let offset = 0; offset < length; offset++) {

@@ -26,6 +26,7 @@ import type { StoredMembership } from '../consensus/addresses.ts';
 import { votersOf } from '../consensus/configuration.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
 import {
+  COMMIT_POSITION_OFFSET,
   COPY_NAMES,
   changeOf,
   decodeRecord,
@@ -143,7 +144,7 @@ export class MemberFiles {
       this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
       if (this.#commitFile !== 'failed') {
         const bytes = encodeCommitPosition((this.#background?.record ?? this.#record).generation, position);
-        this.#commitFile.write(0, bytes, 0, bytes.length);
+        this.#commitFile.write(COMMIT_POSITION_OFFSET, bytes, 0, bytes.length);
       }
     } catch (error) {
       this.#closeCommitFile();
@@ -301,7 +302,9 @@ export class MemberFiles {
     const damagedNames = wasAtRest ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
 
     // A killed process or a failed sync may have left any file or name in the page cache only, so all are written.
-    const [first = -1, second = -1] = COPY_NAMES.map((name) => decodeRecord(this.#read(name))?.generation);
+    const [first = -1, second = -1] = COPY_NAMES.map(
+      (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
+    );
     const [worse, best] = first > second ? [SECOND_COPY, FIRST_COPY] : COPY_NAMES;
     if (this.#lengthOf(best) >= 0) {
       syncFile(this.#files, this.#pathOf(best));
@@ -324,7 +327,7 @@ export class MemberFiles {
     }
     return name === RECORDING_LOG_NAME
       ? ['none', 'edited'].includes(changeOf(this.#read(name), record))
-      : decodeRecord(this.#read(name))?.generation === record.generation;
+      : decodeRecord(this.#read(name), this.#pathOf(name))?.generation === record.generation;
   }
 
   /** A tool may invalidate snapshots while the member runs. The next write must not undo that. */

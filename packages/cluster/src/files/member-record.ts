@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The record of a member: who it is, and all that it has promised. See ADR 180. Each of its two copies has this layout:
+ * The record of a member: who it is, and all that it has promised. See ADR 180. Each of its two copies begins with
+ * stamps. This follows them:
  *
  *     0               20        24            28           32
  *     | commit position | CRC-32C | JSON length | log length | JSON | content of recording.log | unused |
@@ -9,7 +10,19 @@
  */
 
 import { createChecksum } from '@aeron/archive/internal';
-import { AeronError, AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  behindStamps,
+  type Files,
+  FORMATS,
+  type Platform,
+  REPLICATED_FORMATS,
+  type StoredNames,
+  stampsOf,
+  storedForm,
+} from '@aeron/core/internal';
+import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
 import type { StartRecord } from '../consensus/plan-start.ts';
@@ -60,6 +73,36 @@ export interface FoundFiles {
 
 type Entries = readonly RecordingLogEntry[];
 
+export const CONFIGURATION_NAMES: StoredNames<MemberConfiguration> = {
+  termId: 'termId',
+  changeTermId: 'changeTermId',
+  nextMemberId: 'nextMemberId',
+  members: ['members', { id: 'id', role: 'role', endpoints: 'endpoints', moveCount: 'moveCount' }],
+};
+
+const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
+  generation: 'generation',
+  diskId: 'diskId',
+  vote: ['vote', { candidateTermId: 'candidateTermId', logPosition: 'logPosition', timestamp: 'timestamp' }],
+  logOrigin: ['logOrigin', { recordingId: 'recordingId', origin: 'origin' }],
+  latestTermId: 'latestTermId',
+  commitPosition: 'commitPosition',
+  lostSnapshotPosition: 'lostSnapshotPosition',
+  repairCause: ['repairCause', { reason: 'reason', kind: 'kind', isForeign: 'isForeign' }],
+  isRejoining: 'isRejoining',
+  pendingCopies: ['pendingCopies', { minRecordingId: 'minRecordingId', sessionId: 'sessionId' }],
+  retiredRecordingIds: 'retiredRecordingIds',
+  divergence: ['divergence', { logPosition: 'logPosition', count: 'count' }],
+  historyId: 'historyId',
+  origin: ['origin', { sourceId: 'sourceId', founderDiskIds: 'founderDiskIds', copiedPosition: 'copiedPosition' }],
+  memberId: 'memberId',
+  configuration: ['configuration', CONFIGURATION_NAMES],
+  backedUpConfiguration: ['backedUpConfiguration', CONFIGURATION_NAMES],
+  stranger: 'stranger',
+});
+
+const STAMPS = stampsOf(FORMATS.memberRecord, ...REPLICATED_FORMATS);
+export const COMMIT_POSITION_OFFSET: number = STAMPS.length;
 const CHECK_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
 const LOG_LENGTH_OFFSET = 28;
@@ -178,7 +221,7 @@ export function plausibleEntries(content: Uint8Array): Entries | undefined {
 export function readCopies(files: Files, directory: string): (MemberRecord | undefined)[] {
   return COPY_NAMES.map((name) => `${directory}/${name}`)
     .filter((path) => files.kind(path) !== 'none')
-    .map((path) => decodeRecord(files.read(path)));
+    .map((path) => decodeRecord(files.read(path), path));
 }
 
 /** The newest intact copy. It changes nothing. */
@@ -199,18 +242,21 @@ export function hasRecord(files: Files, directory: string): boolean {
 }
 
 export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Array {
-  const json = Buffer.from(JSON.stringify(fields));
+  const json = Buffer.from(JSON.stringify(FIELDS.encode(fields)));
   const end = HEADER_LENGTH + json.length + recordingLog.length;
-  const buffer = AtomicBuffer.allocate(Math.ceil(end / LENGTH_STEP) * LENGTH_STEP);
+  const buffer = AtomicBuffer.allocate(end);
   buffer.putInt32(JSON_LENGTH_OFFSET, json.length);
   buffer.putInt32(LOG_LENGTH_OFFSET, recordingLog.length);
   buffer.bytes.set(json, HEADER_LENGTH);
   buffer.bytes.set(recordingLog, HEADER_LENGTH + json.length);
   buffer.putInt32(CHECK_OFFSET, checksumOf(buffer, JSON_LENGTH_OFFSET, end));
-  return buffer.bytes;
+  const copy = new Uint8Array(Math.ceil((STAMPS.length + end) / LENGTH_STEP) * LENGTH_STEP);
+  copy.set(STAMPS);
+  copy.set(buffer.bytes, STAMPS.length);
+  return copy;
 }
 
-/** @returns the first bytes of a copy, which are valid until the next call. They count only in this generation. */
+/** @returns the bytes behind the stamps, which are valid until the next call. They count only in this generation. */
 export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
   commitSlot.putInt64(0, generation);
   commitSlot.putInt64(8, commitPosition);
@@ -218,8 +264,12 @@ export function encodeCommitPosition(generation: number, commitPosition: number)
   return commitSlot.bytes;
 }
 
-/** @returns undefined if the copy is torn or damaged. */
-export function decodeRecord(content: Uint8Array): MemberRecord | undefined {
+/** @returns undefined if the copy is torn or damaged. @throws AeronError FORMAT_TOO_NEW. */
+export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | undefined {
+  const content = behindStamps(STAMPS, copy, path);
+  if (content === undefined) {
+    return undefined;
+  }
   const buffer = AtomicBuffer.allocate(HEADER_LENGTH + content.length);
   buffer.bytes.set(content);
   const logOffset = HEADER_LENGTH + (buffer.getInt32(JSON_LENGTH_OFFSET) >>> 0);
@@ -227,7 +277,7 @@ export function decodeRecord(content: Uint8Array): MemberRecord | undefined {
   if (end > content.length || buffer.getInt32(CHECK_OFFSET) !== checksumOf(buffer, JSON_LENGTH_OFFSET, end)) {
     return undefined;
   }
-  const fields = JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString());
+  const fields = FIELDS.decode(JSON.parse(Buffer.from(content.subarray(HEADER_LENGTH, logOffset)).toString()));
   const hasPosition = buffer.getInt32(16) === checksumOf(buffer, 0, 16) && buffer.getInt64(0) === fields.generation;
   const commitPosition = hasPosition ? buffer.getInt64(8) : fields.commitPosition;
   return { ...fields, commitPosition, recordingLog: buffer.bytes.slice(logOffset, end) };

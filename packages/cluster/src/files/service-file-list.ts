@@ -8,7 +8,7 @@
  *                              reported       where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
-import { AeronError, type Files, type Task } from '@aeron/core/internal';
+import { AeronError, type Files, FORMATS, refuseNewer, type Task } from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
 import { type FilePrefix, NO_PREFIX } from './file-pieces.ts';
 import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './piece-reader.ts';
@@ -33,7 +33,7 @@ const NAME = /^[\w.-]{1,100}$/;
 const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 const GIVEN_UP_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
-const VERSION_LINE = 'version=2';
+const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
 /** An entry of the list fits a message at the shortest term length. */
 const ENTRY_LENGTH = 4000;
 const DAMAGE_TEXT = 'a file of a service is damaged';
@@ -116,12 +116,13 @@ export function formatFileList(listed: readonly ListedFile[]): string[] {
   return entries;
 }
 
-/** Adds the files of an entry to those of the entries before it. @throws AeronError SNAPSHOT_UNUSABLE. */
+/** Adds the files of an entry to the earlier ones. @throws AeronError SNAPSHOT_UNUSABLE; FORMAT_TOO_NEW. */
 export function parseFileList(entry: string, listed: ListedFile[]): void {
   const [version = '', ...lines] = entry.split('\n');
   const refusal = (problem: string, line: string): AeronError =>
     new AeronError('SNAPSHOT_UNUSABLE', `${problem}: line=${JSON.stringify(line.slice(0, 200))}`);
   if (version !== VERSION_LINE) {
+    refuseNewer(FORMATS.serviceFile, Number(/^version=(\d+)$/.exec(version)?.[1]));
     throw refusal(`a snapshot names files of another format than ${VERSION_LINE}`, version);
   }
   for (const line of lines) {

@@ -29,7 +29,13 @@ import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
-import { type NodeSources, SNAPSHOT_DEFAULTS, withDefaults, withNodeDefaults } from './node-defaults.ts';
+import {
+  type NodeSources,
+  refuseNewerNode,
+  SNAPSHOT_DEFAULTS,
+  withDefaults,
+  withNodeDefaults,
+} from './node-defaults.ts';
 import { startServiceThread } from './service-thread.ts';
 import { socketDefaults } from './socket-defaults.ts';
 import { closeInReverse, endingOnlyByFailure, type Part, startParts, startRestartable } from './start-parts.ts';
@@ -112,6 +118,9 @@ class NodeLauncher {
     }
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
+    if (this.#has('archive')) {
+      refuseNewerNode(platform.files, this.#sources);
+    }
     const mapper = this.#invokesDriver ? sharedLogMapper(platform.mapper) : platform.mapper;
     this.#platform = threadPlatform({ ...platform, mapper });
     this.#agent = new NodeAgent(this.#platform);

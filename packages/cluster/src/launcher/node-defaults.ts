@@ -3,7 +3,8 @@
 
 import { archiveSettings } from '@aeron/archive/internal';
 import { fittingTermLength } from '@aeron/codecs/internal';
-import { resolveSettings } from '@aeron/core/internal';
+import { type Files, refuseNewerFiles, resolveSettings } from '@aeron/core/internal';
+import { directorySettings } from '../config/directory-settings.ts';
 
 /** The settings of all parts of a node. */
 export interface NodeSources {
@@ -61,4 +62,14 @@ function withStorageReserve(sources: NodeSources): NodeSources {
     'aeron.cluster.storage.dir': archiveDirectoryName,
     'aeron.cluster.storage.reserve': String(lowStorageSpaceThreshold + RESERVED_SEGMENTS * segmentFileLength),
   });
+}
+
+/**
+ * Each part checks its own directory, but by then the parts before it have written to theirs.
+ *
+ * @throws AeronError FORMAT_TOO_NEW.
+ */
+export function refuseNewerNode(files: Files, sources: NodeSources): void {
+  refuseNewerFiles(files, files.canonical(resolveSettings(directorySettings, sources).clusterDirectoryName));
+  refuseNewerFiles(files, files.canonical(resolveSettings(archiveSettings, sources).archiveDirectoryName));
 }

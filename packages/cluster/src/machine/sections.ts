@@ -4,9 +4,10 @@
  * encodes it while the service goes on.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
+import { FORMATS, newerVersion, versionOfText } from '@aeron/core/internal';
 import { decodeAll, encode } from '@aeron/services/internal';
 
-const FORMAT = 'aeron-typed-6';
+const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
 const PIECE_LENGTH = 1024;
@@ -68,8 +69,11 @@ function refuseFormat(firstPiece: Uint8Array): never {
   if (format === undefined) {
     throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
   }
+  const cause = newerVersion(FORMATS.typedSnapshot, versionOfText(FORMATS.typedSnapshot, format));
   const facts = `format=${format} expectedFormat=${FORMAT}`;
-  throw new AgentTerminationError(`another release has written the snapshot: ${facts}. Install that release again`);
+  throw new AgentTerminationError(`another release has written the snapshot: ${facts}. Install that release again`, {
+    cause,
+  });
 }
 
 /**

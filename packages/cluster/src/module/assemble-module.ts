@@ -10,7 +10,14 @@ import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
-import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import {
+  createIdleStrategy,
+  type MarkFile,
+  refuseNewerFiles,
+  type Server,
+  ServerErrors,
+  startWithMarkFile,
+} from '@aeron/core/internal';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
@@ -64,6 +71,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const facts = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
+  refuseNewerFiles(files, clusterDirectoryName);
   files.createDirectories(clusterDirectoryName);
   files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({

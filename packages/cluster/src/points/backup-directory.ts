@@ -12,6 +12,7 @@ import {
   AeronError,
   type Files,
   type OpenFile,
+  refuseNewerFiles,
   replaceFile,
   syncNamesAbove,
   type Task,
@@ -65,6 +66,7 @@ export class BackupDirectory {
       const problem = `the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}. Restore points need a directory of their own`);
     }
+    refuseNewerFiles(files, `${this.path}/points`);
     this.parts.writing(() => {
       files.createDirectories(`${this.path}/points`);
       files.createDirectories(`${this.path}/locks`);
@@ -81,6 +83,7 @@ export class BackupDirectory {
 
   /** No part is deleted until `close`. */
   lockToRead(): this {
+    refuseNewerFiles(this.#files, `${this.path}/points`);
     try {
       for (let slot = 0; this.#lock === undefined || this.#lock.tryLock() === 'busy'; slot++) {
         this.close();

@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The manifest of a restore point. See ADR 257. Its file has two lines:
+ * The manifest of a restore point. See ADR 257. Its file has two lines behind its stamps:
  *
- *     aeron-restore-point VERSION CRC-32
+ *     CRC-32 of the JSON
  *     JSON
  */
 import { crc32 } from 'node:zlib';
-import { AeronError } from '@aeron/core/internal';
+import {
+  behindStamps,
+  FORMATS,
+  REPLICATED_FORMATS,
+  type StoredNames,
+  stampsOf,
+  storedForm,
+} from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
+import { CONFIGURATION_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
-const MANIFEST_VERSION = 1;
-const MAGIC = 'aeron-restore-point';
+const STAMPS = stampsOf(FORMATS.restorePoint, ...REPLICATED_FORMATS);
 
 /** The folder of the parts of log and snapshots. */
 export const RECORDINGS_FOLDER = 'archive';
@@ -87,24 +94,80 @@ export interface RestorePoint extends CopiedFiles {
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 
+const PART_NAMES: StoredNames<Part> = {
+  name: 'name',
+  length: 'length',
+  position: 'position',
+  endPosition: 'endPosition',
+};
+
+const RECORDING_NAMES: StoredNames<PointRecording> = {
+  stream: [
+    'stream',
+    {
+      initialTermId: 'initialTermId',
+      termBufferLength: 'termBufferLength',
+      segmentFileLength: 'segmentFileLength',
+      mtuLength: 'mtuLength',
+      sessionId: 'sessionId',
+      streamId: 'streamId',
+      strippedChannel: 'strippedChannel',
+      originalChannel: 'originalChannel',
+    },
+  ],
+  startPosition: 'startPosition',
+  stopPosition: 'stopPosition',
+  parts: ['parts', PART_NAMES],
+};
+
+const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
+  id: 'id',
+  history: 'history',
+  startTimeMs: 'startTimeMs',
+  timeMs: 'timeMs',
+  configuration: ['configuration', CONFIGURATION_NAMES],
+  snapshots: [
+    'snapshots',
+    {
+      serviceId: 'serviceId',
+      leadershipTermId: 'leadershipTermId',
+      termBaseLogPosition: 'termBaseLogPosition',
+      logPosition: 'logPosition',
+      timestamp: 'timestamp',
+      ...RECORDING_NAMES,
+    },
+  ],
+  log: ['log', RECORDING_NAMES],
+  files: [
+    'files',
+    {
+      serviceId: 'serviceId',
+      name: 'name',
+      length: 'length',
+      checksum: 'checksum',
+      givenUp: ['givenUp', { from: 'from', to: 'to' }],
+      parts: ['parts', PART_NAMES],
+    },
+  ],
+  bridge: ['bridge', { afterId: 'afterId', parts: ['parts', PART_NAMES] }],
+  replaced: ['replaced', { id: 'id', logPosition: 'logPosition' }],
+});
+
 export function encodeManifest(content: CopiedFiles): Uint8Array {
-  const json = JSON.stringify(content);
-  return Buffer.from(`${MAGIC} ${MANIFEST_VERSION} ${crc32(`${MANIFEST_VERSION}${json}`)}\n${json}\n`);
+  const json = JSON.stringify(MANIFEST.encode(content));
+  return Buffer.concat([STAMPS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
-/** @returns undefined if it is damaged. @throws AeronError FILE_ACCESS if it is too new. */
+/** @returns undefined if it is damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, path: string): Content | undefined {
-  const [head = '', json = ''] = Buffer.from(bytes).toString().split('\n');
-  const [magic, version, checksum] = head.split(' ');
-  if (magic !== MAGIC || checksum !== String(crc32(`${version}${json}`))) {
+  const [checksum, json = ''] = Buffer.from(behindStamps(STAMPS, bytes, path) ?? [])
+    .toString()
+    .split('\n');
+  if (checksum !== String(crc32(json))) {
     return undefined;
   }
-  if (version !== String(MANIFEST_VERSION)) {
-    const facts = `path=${path} version=${version} supportedVersion=${MANIFEST_VERSION}`;
-    throw new AeronError('FILE_ACCESS', `a newer release has written this backup: ${facts}. Use that release`);
-  }
   try {
-    const content: Content & Partial<RestorePoint> = JSON.parse(json);
+    const content = MANIFEST.decode(JSON.parse(json)) as Content;
     return isPlausible(content) ? content : undefined;
   } catch {
     return undefined;

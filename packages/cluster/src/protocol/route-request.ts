@@ -4,6 +4,7 @@
  * zeros beyond the end of the message there, and so takes the field for empty.
  */
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { refuseNewerMessage } from '@aeron/codecs/internal';
 import type { SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer, isAeronError } from '@aeron/core/internal';
 
@@ -18,6 +19,7 @@ export function routeRequest<Context>(
   length: number,
   context: Context,
 ): void {
+  refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
   try {
     router.route(buffer, offset, length, context);
   } catch (error) {

@@ -174,5 +174,5 @@ it('a list keeps any number of given-up ranges, and another version is refused',
     parseFileList(entry, parsed);
   }
   expect(parsed).toEqual(listed);
-  expect(() => parseFileList('version=3\na 1 1', [])).toThrow('line="version=3"');
+  expect(() => parseFileList('version=3\na 1 1', [])).toThrow('format=aeron-service-file version=3');
 });

@@ -27,7 +27,7 @@ import {
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, refuseNewerMessage } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
@@ -225,6 +225,7 @@ export function* openSnapshot(
         throw unusable(`the recording is not the snapshot of a ${owner}`);
       }
       if (marker === undefined) {
+        refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
         lists.route(buffer, offset, length, undefined);
         reader.onEntry?.(buffer, offset, length);
       } else if (isBegin) {
@@ -286,6 +287,7 @@ export function readStoredSnapshot(
   for (const { buffer, offset, length, position } of recording.messages(startPosition, end)) {
     const marker = markers.route(buffer, offset, length, undefined);
     if (marker === undefined) {
+      refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
       const copy = AtomicBuffer.allocate(length);
       copy.bytes.set(buffer.subarray(offset, length));
       entries.push({ buffer: copy, offset: 0, length, position });

@@ -16,6 +16,7 @@ import {
   type Job,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
+  refuseNewerFiles,
   Schedule,
   type Server,
   ServerErrors,
@@ -71,6 +72,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
   const { config, platform, notice, signal } = plan;
   const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
   const facts = { component: 'CONTAINER', serviceId, markDirectory } as const;
+  refuseNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({

@@ -17,7 +17,7 @@ import {
   SessionMessageHeaderFlyweight,
   type SessionOpenEventFlyweight,
 } from '@aeron/codecs/cluster';
-import { formatVersion } from '@aeron/codecs/internal';
+import { formatVersion, refuseNewerMessage } from '@aeron/codecs/internal';
 import { exactValue, SbeRouter } from '@aeron/codecs/sbe';
 import {
   AeronError,
@@ -100,6 +100,7 @@ export class LogEntries {
    */
   handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
     if (!isSessionMessage(buffer, offset, length)) {
+      refuseNewerMessage(CLUSTER_SCHEMA, buffer, offset, length);
       this.#router.route(buffer, offset, length, header);
       return;
     }

@@ -7,6 +7,7 @@ import {
   nodePlatform,
   type Platform,
   printer,
+  refuseNewerFiles,
   resolveSettings,
   type SettingsOptions,
 } from '@aeron/core/internal';
@@ -17,6 +18,7 @@ import { isMirror } from '../points/backup-directory.ts';
 import { COMMANDS } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
+import { archivePlacesOf } from './stored-history.ts';
 import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
 
 /** The options of a {@link ClusterTool} that are code, not data. */
@@ -89,7 +91,11 @@ export class ClusterTool {
     if (this.#call.settings.isDryRun && !row.options?.includes('isDryRun')) {
       throw new ConfigurationError(`the command has no dry run: command=${command}`);
     }
-    const { directory, platform } = this.#call;
+    const { directory, platform, settings } = this.#call;
+    const archives = archivePlacesOf(platform.files, directory, settings.archiveDirectoryName);
+    for (const path of [directory, `${directory}/points`, ...archives]) {
+      refuseNewerFiles(platform.files, path);
+    }
     if (
       !row.takesPoints &&
       platform.files.kind(`${directory}/points`) !== 'none' &&

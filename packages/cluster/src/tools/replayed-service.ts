@@ -3,6 +3,7 @@
 import type { StoredMessage } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { refuseNewerMessage } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
 import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/services/internal';
@@ -207,6 +208,7 @@ export class ReplayedService {
     const { platform, signal } = this.#call;
     this.#calls = [];
     this.cluster.logPosition = entry.position;
+    refuseNewerMessage(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);
     this.#router.route(entry.buffer, entry.offset, entry.length, entry);
     if (++this.#entryCount % ENTRIES_PER_TURN === 0) {
       await delay(platform.scheduler, 0, signal);

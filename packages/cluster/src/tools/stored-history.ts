@@ -53,7 +53,9 @@ export class StoredHistory {
     }
     const notes = `${directory}/${RESULTS_FILE_NAME}`;
     this.note =
-      files.kind(notes) === 'file' ? newestNote(new DataView(new Uint8Array(files.read(notes)).buffer)) : undefined;
+      files.kind(notes) === 'file'
+        ? newestNote(new DataView(new Uint8Array(files.read(notes)).buffer), notes)
+        : undefined;
     // The record of a backup names no member.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
@@ -114,12 +116,14 @@ export function recordingsOf(
   return place === undefined ? undefined : storedRecordings(files, place);
 }
 
-export function archiveDirectoryOf(files: Files, directory: string, named: string | undefined): string | undefined {
+/** Where the archive of a cluster directory may be. */
+export function archivePlacesOf(files: Files, directory: string, named: string | undefined): string[] {
   const places = named ?? ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
-  return [places]
-    .flat()
-    .map((place) => files.canonical(place))
-    .find((place) => storedRecordings(files, place));
+  return [places].flat().map((place) => files.canonical(place));
+}
+
+export function archiveDirectoryOf(files: Files, directory: string, named: string | undefined): string | undefined {
+  return archivePlacesOf(files, directory, named).find((place) => storedRecordings(files, place));
 }
 
 /** A point, and the earlier ones as far back as the log has no gap. */

@@ -6,7 +6,7 @@
  *     key file      aeron-private-key:<base64>
  *     peers file    <member|replica|client> <base64 of the public key> <name> [<address> …]      # comment
  */
-import type { Cryptography } from '@aeron/core/internal';
+import { type Cryptography, FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
 import { parseIpAddress } from '../protocol/ip-address.ts';
 
@@ -59,6 +59,7 @@ export function describePeer(crypto: Cryptography, { role, key, name, addresses 
 
 /** Leaves out the lines with problems. If a key has several lines, all of them are left out. */
 export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
+  refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text));
   const byKey = new Map<string, PeerEntry | undefined>();
   const problems: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {

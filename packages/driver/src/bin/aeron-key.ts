@@ -21,13 +21,16 @@ import {
   ConfigurationError,
   choice,
   durationInMs,
+  FORMATS,
   findCommand,
   list,
   nodePlatform,
   type OpenFile,
+  refuseNewer,
   settingsTable,
   text,
   toError,
+  versionOfText,
 } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { readPrivateKey } from '../security/key-files.ts';
@@ -192,6 +195,7 @@ function revokePeers(names: readonly string[], options: Options): Result[] {
   const path = peersFileOf(options);
   let revoked: PeerEntry[] = [];
   editFile(path, (text) => {
+    refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text), `path=${path}`);
     const lines = text.split('\n');
     const entries = lines.map(parsePeer).map((entry) => (typeof entry === 'object' ? entry : undefined));
     revoked = names.flatMap((name) => {

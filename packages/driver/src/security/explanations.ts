@@ -27,6 +27,7 @@ const SUBJECTS = {
     'add that address to the line of this driver in its peers file, and a translated port to aeron.security.published.ports',
   unanswered:
     'a peer does not answer handshakes. It is not running, its channel is not open, it has no keys, or a peers file lacks a key. If it runs, read its error log',
+  newer: 'a peer offers a handshake of a newer release. Install that release here',
   unsent: "can't send a handshake or a keepalive",
 } as const;
 

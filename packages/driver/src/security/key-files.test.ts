@@ -36,6 +36,14 @@ it('reads both files', () => {
 });
 
 it.each([
+  ['securityKeyFile', 'aeron-private-key'],
+  ['securityPeersFile', 'aeron-peers'],
+] as const)('refuses a newer %s by name', (name, magic) => {
+  write(paths[name], `${magic}-2\n`, 0o600);
+  expect(() => readKeys(files, paths)).toThrow(`format=${magic} version=2 supportedVersion=1 path=${paths[name]}`);
+});
+
+it.each([
   ['securityKeyFile', 0o660, /mode=660: other users have access/],
   ['securityKeyFile', 0o604, /mode=604: other users have access/],
   ['securityPeersFile', 0o666, /mode=666: all users can add keys/],

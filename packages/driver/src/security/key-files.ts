@@ -6,9 +6,12 @@ import {
   AeronError,
   ConfigurationError,
   type Files,
+  FORMATS,
   type OpenFile,
   type Platform,
+  refuseNewer,
   toError,
+  versionOfText,
 } from '@aeron/core/internal';
 
 /** Room for about 15,000 keys. */
@@ -41,7 +44,9 @@ export function readPrivateKey(files: Files, path: string): string {
   // The group may read, because a mounted secret belongs to root, and reaches the process through its group.
   const advice =
     'other users have access to the private key. Run chmod 600 on it. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
-  const key = parsePrivateKey(readText(files, 'aeron.security.key.file', path, 0o037, advice));
+  const text = readText(files, 'aeron.security.key.file', path, 0o037, advice);
+  refuseNewer(FORMATS.privateKey, versionOfText(FORMATS.privateKey, text), `path=${path}`);
+  const key = parsePrivateKey(text);
   if (key === undefined) {
     throw new ConfigurationError(`aeron.security.key.file=${path}: this is no private key from \`aeron-key new\``);
   }
@@ -153,7 +158,9 @@ function detachedProblems(files: Files, setting: string, path: string): string[]
 }
 
 function readPeersText(files: Files, path: string): string {
-  return readText(files, 'aeron.security.peers.file', path, 0o002, 'all users can add keys. Run chmod o-w on it');
+  const text = readText(files, 'aeron.security.peers.file', path, 0o002, 'all users can add keys. Run chmod o-w on it');
+  refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text), `path=${path}`);
+  return text;
 }
 
 function peersProblem(path: string, problems: readonly string[]): string {

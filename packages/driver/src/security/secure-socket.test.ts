@@ -206,15 +206,17 @@ describe('bad datagrams', () => {
       data.content.subarray(0, 31),
       data.content.map((byte, i) => (i === 0 ? ~byte : byte)),
       new Uint8Array(40),
+      ...Array(2).fill(Uint8Array.of(0, 0, 0, 0, 0xae, 1, 1, 0)),
     ];
     for (const content of contents) {
       tap.inject({ ...data, content });
     }
     scene.elapse(1000);
-    expect(b.counts).toEqual({ ...before, replayed: 2, forged: 2, sessionless: 1, plain: 1 });
+    expect(b.counts).toEqual({ ...before, replayed: 2, forged: 4, sessionless: 1, plain: 1 });
     expect([b.received, b.sessionCount, tap.seen.length]).toEqual([[], 1, seenCount]);
     expect(b.errors).toEqual([
       expect.stringMatching(/^a peer sends without security.*address=10.0.0.1 localPort=4000/),
+      expect.stringContaining('format=aeron-security version=2 supportedVersion=1'),
     ]);
   });
 

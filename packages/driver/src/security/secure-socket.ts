@@ -6,7 +6,7 @@
  *
  * @hot
  */
-import type { DatagramHandler, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import { type DatagramHandler, type DatagramSocket, FORMATS, type SocketAddress } from '@aeron/core/internal';
 import { Initiator } from './initiator.ts';
 import type { Peer } from './keyring.ts';
 import { LAST_COUNTER, STAGED_MAX } from './limits.ts';
@@ -26,6 +26,7 @@ import {
   MARK_OFFSET,
   RESPONSE_LENGTH,
   SECURITY_OVERHEAD,
+  versionOfInitiation,
 } from './wire.ts';
 
 /**
@@ -339,6 +340,14 @@ export class SecureSocket implements DatagramSocket {
       dependencies.explain('plain', `address=${address} localPort=${this.localAddress?.port}`);
     } else {
       dependencies.counters.forged.increment();
+      const { magic, version } = FORMATS.security;
+      const found = versionOfInitiation(bytes, offset, length);
+      if (found > version) {
+        dependencies.explain(
+          'newer',
+          `format=${magic} version=${found} supportedVersion=${version} address=${address}`,
+        );
+      }
     }
   }
 }

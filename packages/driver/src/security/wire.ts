@@ -2,7 +2,7 @@
 /**
  * The datagrams of transport security. Numbers are little-endian. ADR 120 explains the design.
  *
- *     header       0 index (4)   4 mark   5 kind   6 zero (2)
+ *     header       0 index (4)   4 mark   5 kind   6 version minus 1 (2)
  *     initiation   header with the sender's index    Noise message 1 (128)   mac1 (16)   mac2 (16)
  *     response     header with the receiver's index  Noise message 2 (56)    mac1 (16)
  *     cookie       header with the receiver's index  salt (16)               encrypted cookie (32)
@@ -101,6 +101,12 @@ export function putHeader(bytes: Uint8Array, offset: number, kind: number, index
 export function kindOf(bytes: Uint8Array, offset: number, length: number): number {
   const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
   return (word & ~0xff00) === MARK ? word >> 8 : 0;
+}
+
+/** @returns 0 unless the datagram begins a handshake, in whatever version. */
+export function versionOfInitiation(bytes: Uint8Array, offset: number, length: number): number {
+  const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
+  return (word & 0xffff) === (MARK | (Kind.INITIATION << 8)) ? 1 + (word >>> 16) : 0;
 }
 
 /** Lets a driver without keys tell why it can't read a datagram. */

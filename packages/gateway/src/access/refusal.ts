@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors that the gateway itself answers with. */
 import { AeronError } from '@aeron/base/internal';
+import { type Format, newerVersion } from '@aeron/core/internal';
 import { CallError, type CallErrorCode } from '@aeron/services/internal';
 
 export type OnError = (error: Error) => void;
@@ -25,4 +26,10 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
 /** The message without the code and the outcome, which travel in fields of their own. */
 export function textOf({ message }: CallError): string {
   return message.replace(/: code=\S+ outcome=\S+$/, '');
+}
+
+/** @returns undefined unless the client asks for a newer version than this release has. */
+export function versionRefusal(format: Format, version: number): CallError | undefined {
+  const error = newerVersion(format, version);
+  return error && refusal('FORMAT_TOO_NEW', error.message);
 }

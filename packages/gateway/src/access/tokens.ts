@@ -3,6 +3,7 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
 import { decodeKey, KEY_TOKEN_TYPE, type PeerEntry, parsePeers, verifyingKeyOf } from '@aeron/codecs/internal';
+import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { CallError, isName, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
 import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
@@ -175,6 +176,7 @@ export class Tokens {
   async #verify(token: string): Promise<Pass> {
     try {
       const { typ, kid } = decodeProtectedHeader(token);
+      refuseNewer(FORMATS.keyToken, versionOfText(FORMATS.keyToken, String(typ)));
       return await (typ === KEY_TOKEN_TYPE ? this.#verifyByKey(token, kid ?? '') : this.#verifyByProvider(token));
     } catch (error) {
       if (error instanceof CallError) {
@@ -222,6 +224,7 @@ export class Tokens {
 
 /** A line names a caller, an id or a token. It counts with and without its comment, because a name may have a `#`. */
 function parseRevocations(text: string): Set<string> {
+  refuseNewer(FORMATS.revocations, versionOfText(FORMATS.revocations, text));
   const lines = text.split('\n').map((line) => line.trim());
   const names = lines.flatMap((line) => [line, (line.split(/\s#/)[0] as string).trimEnd()]);
   return new Set(names.flatMap((name) => (name === '' ? [] : [name, signedPartOf(name) || name])));

@@ -10,6 +10,7 @@ export const DECLARED_STATUS = 422;
 export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
   INVALID_INPUT: 400,
   INVALID_MESSAGE: 400,
+  FORMAT_TOO_NEW: 400,
   UNAUTHENTICATED: 401,
   FORBIDDEN: 403,
   READ_ONLY: 403,

@@ -2,9 +2,10 @@
 /** Takes an HTTP request through the checks, and to its route. See ADR 285. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { FORMATS } from '@aeron/core/internal';
 import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
-import { refusal } from '../access/refusal.ts';
+import { refusal, versionRefusal } from '../access/refusal.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { Entrance } from '../relay/ports.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
@@ -74,6 +75,7 @@ export class HttpApi {
     if (allowOrigin(exchange) === 'preflight') {
       return exchange.answer(200, '{}');
     }
+    checkVersion(String(request.headers['aeron-version'] ?? 1));
     const query = new URLSearchParams(search);
     const { caller } = await exchange.admit(takeToken(request, query));
     if (path === '/openapi.json' && request.method === 'GET') {
@@ -196,4 +198,13 @@ function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMes
 function utf8Of(header: string): string {
   const bytes = Buffer.from(header, 'latin1');
   return isUtf8(bytes) ? bytes.toString() : header;
+}
+
+function checkVersion(text: string): void {
+  const refused = /^[1-9]\d{0,3}$/.test(text)
+    ? versionRefusal(FORMATS.http, Number(text))
+    : refusal('INVALID_INPUT', `the version must be a whole number from 1 to 9999: aeron-version=${text.slice(0, 20)}`);
+  if (refused !== undefined) {
+    throw refused;
+  }
 }

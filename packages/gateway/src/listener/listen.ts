@@ -9,10 +9,11 @@ import type { AddressInfo, Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
 import { ConfigurationError } from '@aeron/base/internal';
+import { FORMATS } from '@aeron/core/internal';
 import { type CallError, GATEWAY_PROTOCOL, MAX_FRAME_LENGTH, messageOf } from '@aeron/services/internal';
 import { WebSocketServer } from 'ws';
 import { Gate } from '../access/gate.ts';
-import { type OnError, refusal, warning } from '../access/refusal.ts';
+import { type OnError, refusal, versionRefusal, warning } from '../access/refusal.ts';
 import { Watched } from '../access/watched.ts';
 import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
@@ -183,7 +184,8 @@ function protocolRefusalOf({ headers }: IncomingMessage): CallError | undefined 
   const offered = headers['sec-websocket-protocol'] ?? '';
   return offered.split(',').some((name) => name.trim() === GATEWAY_PROTOCOL)
     ? undefined
-    : refusal('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`);
+    : (versionRefusal(FORMATS.gatewayFrames, Number(/aeron\.v(\d+)/.exec(offered)?.[1])) ??
+        refusal('INVALID_MESSAGE', `a WebSocket must offer the subprotocol ${GATEWAY_PROTOCOL}: offered=${offered}`));
 }
 
 function refuseOnSocket(socket: Socket, error: CallError): void {

@@ -8,6 +8,7 @@ export const LONGEST_MESSAGE = 500;
 export const CALL_ERRORS = {
   INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
   INVALID_MESSAGE: 'The message does not follow the envelope.',
+  FORMAT_TOO_NEW: 'A newer release has written the message.',
   UNKNOWN_CALL: 'The current version of the service has no such command or query.',
   UNAUTHENTICATED: 'The gateway needs a token, and got none, or one that is invalid, expired or revoked.',
   FORBIDDEN: 'The caller has no permission for the call.',

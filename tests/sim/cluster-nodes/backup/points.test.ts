@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Restore points. See ADR 257. */
-import { crc32 } from 'node:zlib';
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
 import { StoredHistory } from '@aeron/cluster/tools/stored-history';
+import { FORMATS, stampsOf } from '@aeron/core/internal';
 import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
 import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
 import { inVault, Vault } from './vault.ts';
@@ -116,7 +116,7 @@ it('a run finds the damage in the parts that it would share, and mends the older
     vault.flip('points/00000005.point');
     expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');
     await vault.expectRestore({ pointId: 2 }, lengths);
-    vault.files.write(`${BACKUP}/points/00000005.point`, Buffer.from(`aeron-restore-point 2 ${crc32('2{}')}\n{}\n`));
+    vault.files.write(`${BACKUP}/points/00000005.point`, stampsOf({ ...FORMATS.restorePoint, version: 2 }));
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 

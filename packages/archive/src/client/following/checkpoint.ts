@@ -4,11 +4,15 @@ import { delay } from '@aeron/client/internal';
 import {
   AeronError,
   ConfigurationError,
+  decodeStampedJson,
+  encodeStampedJson,
   type FileSync,
   type Files,
+  FORMATS,
   type OpenFile,
   type Platform,
   replaceFileInBackground,
+  storedForm,
 } from '@aeron/core/internal';
 import type { Fingerprint } from './fingerprint.ts';
 
@@ -31,6 +35,15 @@ export interface Checkpoint {
   readonly fingerprint: Fingerprint;
 }
 
+const CHECKPOINT = storedForm<Checkpoint>({
+  recordingId: 'recordingId',
+  streamId: 'streamId',
+  initialTermId: 'initialTermId',
+  startTimestamp: 'startTimestamp',
+  position: 'position',
+  fingerprint: ['fingerprint', { sessionId: 'sessionId', spans: 'spans' }],
+});
+
 /** The two files of a consumer's name: its checkpoint, which is replaced as a whole, and its lock. */
 export class CheckpointFile {
   readonly path: string;
@@ -46,7 +59,7 @@ export class CheckpointFile {
     this.#files = files;
     this.#name = name;
     this.#directory = files.canonical(directory);
-    this.path = `${this.#directory}/${encodeURIComponent(name)}.json`;
+    this.path = `${this.#directory}/${encodeURIComponent(name)}.checkpoint`;
   }
 
   /**
@@ -58,7 +71,7 @@ export class CheckpointFile {
    */
   lock(warn: (error: Error) => void): OpenFile {
     this.#files.createDirectories(this.#directory);
-    const file = this.#files.open(this.path.replace(/json$/, 'lock'), 'open-or-create');
+    const file = this.#files.open(this.path.replace(/checkpoint$/, 'lock'), 'open-or-create');
     const result = file.tryLock();
     const facts = `name=${this.#name} file=${file.path}`;
     if (result === 'busy') {
@@ -79,12 +92,10 @@ export class CheckpointFile {
     if (this.#files.kind(this.path) === 'none') {
       return undefined;
     }
-    const text = new TextDecoder().decode(this.#files.read(this.path));
-    try {
-      return JSON.parse(text);
-    } catch {
-      return text;
-    }
+    const content = this.#files.read(this.path);
+    return (
+      CHECKPOINT.decode(decodeStampedJson(FORMATS.checkpoint, content, this.path)) ?? new TextDecoder().decode(content)
+    );
   }
 
   async save(checkpoint: Checkpoint): Promise<void> {
@@ -93,7 +104,8 @@ export class CheckpointFile {
       return;
     }
     this.#files.createDirectories(this.#directory);
-    for (const sync of replaceFileInBackground(this.#files, this.path, new TextEncoder().encode(text))) {
+    const content = encodeStampedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
+    for (const sync of replaceFileInBackground(this.#files, this.path, content)) {
       await this.#completed(sync);
     }
     this.#saved = text;

@@ -132,12 +132,12 @@ describe('a named consumer', () => {
     await consume(1, { checkpoints: '/consumers' });
     await publish(recorded, ...new Array(40).fill('x'.repeat(7000)));
     await stage.settle(archive.applyRetention({ maxAgeMs: 0 }));
-    const message = expect.stringContaining('delete /consumers/billing.json');
+    const message = expect.stringContaining('delete /consumers/billing.checkpoint');
     await expect(consume(1, { checkpoints: '/consumers' })).rejects.toMatchObject({
       reason: 'INVALID_START_POSITION',
       message,
     });
-    stage.platform().files.deleteFile('/consumers/billing.json');
+    stage.platform().files.deleteFile('/consumers/billing.checkpoint');
     expect(await consume(1, { checkpoints: '/consumers' })).toEqual(['x'.repeat(7000)]);
 
     recorded.publication.close();

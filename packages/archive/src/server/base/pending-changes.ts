@@ -3,7 +3,18 @@
  * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed
  * meanwhile, it finishes them when it starts again. Another archive may have used the directory since.
  */
-import { type FileSync, replaceFile, replaceFileInBackground, type Task, toError } from '@aeron/core/internal';
+import {
+  decodeStampedJson,
+  encodeStampedJson,
+  type FileSync,
+  FORMATS,
+  isAeronError,
+  replaceFile,
+  replaceFileInBackground,
+  storedForm,
+  type Task,
+  toError,
+} from '@aeron/core/internal';
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
@@ -25,7 +36,20 @@ interface BackgroundWrite {
   readonly sync: FileSync | undefined;
 }
 
-const FILE_NAME = 'archive-pending.json';
+const FILE_NAME = 'archive-pending.dat';
+const CHANGE = storedForm<PendingChange>({
+  type: 'type',
+  fileNames: 'fileNames',
+  renames: 'renames',
+  recordings: [
+    'recordings',
+    {
+      recordingId: 'recordingId',
+      before: ['before', { startPosition: 'startPosition', stopPosition: 'stopPosition' }],
+      after: ['after', { startPosition: 'startPosition', stopPosition: 'stopPosition' }],
+    },
+  ],
+});
 
 export class PendingChanges {
   readonly #store: SegmentStore;
@@ -103,12 +127,16 @@ export class PendingChanges {
       return [];
     }
     try {
-      const content: unknown = JSON.parse(new TextDecoder().decode(files.read(this.#path)));
-      if (!Array.isArray(content) || !content.every(isPendingChange)) {
+      const stored = decodeStampedJson(FORMATS.pendingChanges, files.read(this.#path), this.#path);
+      const content = Array.isArray(stored) ? stored.map(CHANGE.decode) : undefined;
+      if (!content?.every(isPendingChange)) {
         throw new Error('unknown content');
       }
       return content;
     } catch (error) {
+      if (isAeronError(error, 'FORMAT_TOO_NEW')) {
+        throw error;
+      }
       notice(`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`);
       return [];
     }
@@ -168,7 +196,7 @@ export class PendingChanges {
   }
 
   #content(): Uint8Array {
-    return new TextEncoder().encode(JSON.stringify([...this.#changes]));
+    return encodeStampedJson(FORMATS.pendingChanges, Array.from(this.#changes, CHANGE.encode));
   }
 }
 

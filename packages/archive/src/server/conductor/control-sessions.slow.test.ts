@@ -214,6 +214,18 @@ describe('a client that misbehaves', () => {
     expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
   });
 
+  it('sends a request of a newer release: it is refused by name, and the session goes on', async () => {
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.connect(stage);
+    const message = AtomicBuffer.allocate(32);
+    message.bytes.set(new Uint8Array(Uint16Array.of(24, 1999, ARCHIVE_SCHEMA.id, ARCHIVE_SCHEMA.version).buffer));
+    message.putInt64(8, client.controlSessionId);
+    message.putInt64(16, 4711);
+    client.sendBytes(message);
+    expect((await client.responseTo(4711)).errorMessage).toMatch(/newer release.*templateId=1999/);
+    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
   it('reads no responses: its requests wait, then its session ends, and others are served', async () => {
     const stage = await ArchiveStage.open();
     const honest = await RawArchiveClient.connect(stage);

@@ -21,6 +21,7 @@ import {
   hasTransportSecurity,
   Ledger,
   MAX_CLIENT_INFO_LENGTH,
+  newerMessage,
   uriParameter,
 } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
@@ -179,11 +180,30 @@ export class ControlSessions {
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     try {
-      return this.#router.route(buffer, offset, length, image) ?? ControlledAction.CONTINUE;
+      return this.#router.route(buffer, offset, length, image) ?? this.#onUnknown(buffer, offset, length, image);
     } catch (error) {
       this.#warn(`invalid request: ${toError(error).message}`, image);
       return ControlledAction.CONTINUE;
     }
+  }
+
+  /** Each request of ours begins as a keep-alive does, so one of a newer release can be answered. */
+  #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
+    const error = newerMessage(ARCHIVE_SCHEMA, buffer, offset, length);
+    if (error === undefined) {
+      return ControlledAction.CONTINUE;
+    }
+    const { Flyweight, templateId } = ARCHIVE_SCHEMA.messages.KeepAliveRequest;
+    const message = new Flyweight().wrap(buffer, offset);
+    const session = message.validate(length) === undefined ? this.#sessionOf(message, image, templateId) : undefined;
+    if (session === undefined) {
+      throw error;
+    }
+    if (!session.isDone && session.isBlocked) {
+      return ControlledAction.ABORT;
+    }
+    session.responses.error(message.correlationId, new ArchiveError('GENERIC', error.message));
+    return ControlledAction.CONTINUE;
   }
 
   #serve(message: SessionMessage, image: Image, name: RequestName, handle: RequestHandler): ControlledAction {

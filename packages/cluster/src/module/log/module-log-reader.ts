@@ -11,8 +11,9 @@ import {
   ImageControlledFragmentAssembler,
 } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/cluster';
-import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG } from '@aeron/codecs/internal';
+import { DATA_HEADER_BEGIN_FLAG, DATA_HEADER_END_FLAG, newerMessage } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
+import { AgentTerminationError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
@@ -54,6 +55,12 @@ export class ModuleLogReader {
     // fragments.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       isWhole = true;
+      const cause = skipsPayload ? undefined : newerMessage(CLUSTER_SCHEMA, buffer, offset, length);
+      if (cause !== undefined) {
+        throw new AgentTerminationError(`an entry can't be applied: logPosition=${header.position}: ${cause.message}`, {
+          cause,
+        });
+      }
       return toExtension !== undefined && isForeignMessage(buffer, offset, length)
         ? ControlledAction.CONTINUE
         : (router.route(buffer, offset, length, header.position) ?? ControlledAction.CONTINUE);

@@ -134,6 +134,8 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
+    /** A newer member may repeat a message with each heartbeat, so it is reported once for each image. */
+    const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       if (!this.#gate.admitsSender(buffer, offset, length, header)) {
         return ControlledAction.CONTINUE;
@@ -143,10 +145,14 @@ export class MemberInbox {
       try {
         routeRequest(router, buffer, offset, length, header);
       } catch (error) {
-        if (!isAeronError(error, 'INVALID_MESSAGE')) {
+        if (isAeronError(error, 'INVALID_MESSAGE')) {
+          dependencies.onError(error); // the duty cycle goes on, or invalid messages could hold up the heartbeats
+        } else if (!isAeronError(error, 'FORMAT_TOO_NEW')) {
           throw error;
+        } else if (!newerSenders.has(header.context as object)) {
+          newerSenders.add(header.context as object);
+          dependencies.onError(error);
         }
-        dependencies.onError(error); // the duty cycle goes on, or invalid messages could hold up the heartbeats
       }
       return ControlledAction.CONTINUE;
     };

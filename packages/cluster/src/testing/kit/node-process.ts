@@ -17,7 +17,7 @@ import {
 } from '@aeron/core/internal';
 import { type SimulatedPlatform, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { withNodeDefaults } from '../../launcher/node-defaults.ts';
+import { refuseNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { closeInReverse, endingOnlyByFailure, type Part, startRestartable } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
 import {
@@ -133,6 +133,7 @@ export class NodeProcess {
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
     const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, notice };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
+    refuseNewerNode(platform.files, { properties, environment: {} });
     const driver = await MediaDriver.launch({ ...common, notice: (_, text) => notice(text), threadingMode: 'INVOKER' });
     this.#add(this.#invoked('driver', driver));
     const aeron = Aeron.connectNow({ platform, aeronDirectoryName, errorHandler, useConductorAgentInvoker: true });

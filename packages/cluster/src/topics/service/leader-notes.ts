@@ -3,6 +3,8 @@
  * What an entry of the log needs to know from a topic's files, the leader reads and writes into a later entry: a note.
  * So each member, each replay and each restore has the same results, whatever its own disk can read. See ADR 262.
  */
+
+import { storedForm } from '@aeron/core/internal';
 import { encode } from '@aeron/services/internal';
 import type { NoteSubject } from '../store/note-queue.ts';
 import { OUTLINED_LENGTH, outlineRowsOf } from '../store/outline.ts';
@@ -42,7 +44,37 @@ interface Findings extends Partial<WorkNote> {
  * The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. A
  * leading note has only a part of an outline, and another note follows it.
  */
-type Note = readonly [type: typeof NOTE, subject: NoteSubject, findings: Findings | null, isLeading: boolean];
+type Note = readonly [type: typeof NOTE, subject: object, findings: object | null, isLeading: boolean];
+
+const SUBJECT = storedForm<NoteSubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
+
+const FINDINGS = storedForm<Findings>({
+  retention: [
+    'retention',
+    {
+      topicId: 'topicId',
+      cut: [
+        'cut',
+        {
+          firstOffset: 'firstOffset',
+          firstFingerprint: 'firstFingerprint',
+          firstTimeMs: 'firstTimeMs',
+          deletedTimeMs: 'deletedTimeMs',
+        },
+      ],
+    },
+  ],
+  outline: ['outline', { topicId: 'topicId', offset: 'offset', rows: 'rows' }],
+  letters: [
+    'letters',
+    {
+      topicId: 'topicId',
+      offset: 'offset',
+      start: 'start',
+      found: ['found', { originOffset: 'originOffset', timeMs: 'timeMs', bytes: 'bytes' }],
+    },
+  ],
+});
 
 /** @param message one that a service has sent to the log. No client can send such a message. */
 export function isNote(message: unknown): message is Note {
@@ -64,17 +96,21 @@ export function offerNotes({ cluster, executor, state: { topics } }: TopicDepend
           ? [retentionOf(topics, subject, executor.moment.nowMs)]
           : workNotesOf(topics, consumer, leadingCount, room);
     });
+    const stored = findings.map(FINDINGS.encode);
     for (let index = 0; index <= leadingCount; index++) {
-      cluster.offerOwn(encode([NOTE, subject, findings[index] ?? null, index < leadingCount] satisfies Note));
+      cluster.offerOwn(
+        encode([NOTE, SUBJECT.encode(subject), stored[index] ?? null, index < leadingCount] satisfies Note),
+      );
     }
   }
 }
 
 export function onNote({ executor: { moment, rules }, state }: TopicDependencies, note: Note): void {
-  const [, subject, findings, isLeading] = note;
+  const [, storedSubject, findings, isLeading] = note;
+  const subject = SUBJECT.decode(storedSubject);
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
-  const { retention, outline = null, letters = [] } = findings ?? {};
+  const { retention, outline = null, letters = [] } = FINDINGS.decode(findings ?? {});
   if (consumer !== undefined) {
     const work = new SharedWork({ state, moment, rules }, consumer);
     const mayReadOn = work.onNote({ outline, letters });

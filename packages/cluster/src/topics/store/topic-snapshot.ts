@@ -3,11 +3,11 @@
  * The sections that topics have in a snapshot. Each field is named here, so that a rename elsewhere changes no file.
  */
 
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type StoredNames, storedForm } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Shares } from '../../machine/shares.ts';
-import { Deliveries } from './deliveries.ts';
+import { Deliveries, type StoredDeliveries } from './deliveries.ts';
 import type { DeletedLetters } from './holdings.ts';
 import type { StoredRow } from './message-table.ts';
 import type { NoteSubject } from './note-queue.ts';
@@ -21,21 +21,163 @@ type MessagesRow = { readonly consumer: string; readonly rows: readonly StoredRo
 type TopicRow = ReturnType<typeof topicRowOf>;
 type ConsumerRow = ReturnType<typeof consumerRowOf>;
 
+const TOPIC = storedForm<TopicRow>({
+  kind: 'kind',
+  owner: 'owner',
+  settings: [
+    'settings',
+    {
+      maxAgeMs: 'maxAgeMs',
+      maxBytes: 'maxBytes',
+      keepUnread: 'keepUnread',
+      duplicateWindowMs: 'duplicateWindowMs',
+      encoding: 'encoding',
+      access: ['access', 'keys are data'],
+    },
+  ],
+  setBy: ['setBy', 'keys are data'],
+  dueMs: 'dueMs',
+  isHeldBack: 'isHeldBack',
+  log: [
+    'log',
+    {
+      topicId: 'topicId',
+      firstOffset: 'firstOffset',
+      firstFingerprint: 'firstFingerprint',
+      firstTimeMs: 'firstTimeMs',
+      deletedTimeMs: 'deletedTimeMs',
+      nextOffset: 'nextOffset',
+      nextFingerprint: 'nextFingerprint',
+      index: 'index',
+      losses: [
+        'losses',
+        {
+          segmentOffset: 'segmentOffset',
+          segmentFingerprint: 'segmentFingerprint',
+          position: 'position',
+          end: 'end',
+          firstOffset: 'firstOffset',
+          nextOffset: 'nextOffset',
+          fingerprint: 'fingerprint',
+        },
+      ],
+    },
+  ],
+  segments: 'segments',
+  root: 'root',
+  consumerName: 'consumerName',
+  sentBackOffset: 'sentBackOffset',
+  doneOffset: 'doneOffset',
+  isOwnerMember: 'isOwnerMember',
+  hasOtherPublishers: 'hasOtherPublishers',
+  published: 'published',
+});
+
+const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
+  id: 'id',
+  caller: 'caller',
+  host: 'host',
+  pid: 'pid',
+  sessionId: 'sessionId',
+  takenMs: 'takenMs',
+  untilMs: 'untilMs',
+  isStopping: 'isStopping',
+  prefersNew: 'prefersNew',
+  credit: [
+    'credit',
+    {
+      concurrency: 'concurrency',
+      aheadCount: 'aheadCount',
+      runLength: 'runLength',
+      maxLength: 'maxLength',
+      leaseMs: 'leaseMs',
+      clockMs: 'clockMs',
+    },
+  ],
+  retryCount: 'retryCount',
+  suspectCount: 'suspectCount',
+  unreceived: 'unreceived',
+  openAt: 'openAt',
+  leases: [
+    'leases',
+    { number: 'number', startMs: 'startMs', untilMs: 'untilMs', ids: 'ids', extensions: 'extensions' },
+  ],
+};
+
+const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
+  scalars: [
+    'scalars',
+    {
+      firstLease: 'firstLease',
+      nextId: 'nextId',
+      seenOffset: 'seenOffset',
+      sweptId: 'sweptId',
+      sweptOffset: 'sweptOffset',
+      sentBackCount: 'sentBackCount',
+      expiredCount: 'expiredCount',
+      untold: ['untold', { count: 'count', firstOffset: 'firstOffset' }],
+      isReset: 'isReset',
+    },
+  ],
+  count: 'count',
+  workers: ['workers', WORKER_NAMES],
+  errors: 'errors',
+  dying: [
+    'dying',
+    {
+      id: 'id',
+      isSentBack: 'isSentBack',
+      offset: 'offset',
+      length: 'length',
+      deliveryCount: 'deliveryCount',
+      reason: 'reason',
+      error: 'error',
+    },
+  ],
+};
+
+const CONSUMER = storedForm<ConsumerRow>({
+  kind: 'kind',
+  name: 'name',
+  owner: 'owner',
+  hasOtherUsers: 'hasOtherUsers',
+  evicted: 'evicted',
+  offset: 'offset',
+  isReset: 'isReset',
+  initialOffset: 'initialOffset',
+  epoch: 'epoch',
+  firstEpoch: 'firstEpoch',
+  lateOffset: 'lateOffset',
+  instance: 'instance',
+  origin: ['origin', { host: 'host', pid: 'pid' }],
+  sessionId: 'sessionId',
+  policy: ['policy', { maxDeliveries: 'maxDeliveries', backoffMs: 'backoffMs', maxBackoffMs: 'maxBackoffMs' }],
+  dueMs: 'dueMs',
+  deadOffset: 'deadOffset',
+  isAtLimit: 'isAtLimit',
+  deliveries: ['deliveries', DELIVERIES_NAMES],
+  outline: 'outline',
+  deadOutline: 'deadOutline',
+  letter: ['letter', { id: 'id', parts: 'parts' }],
+});
+
+const MESSAGES = storedForm<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
+const GRANT = storedForm<Omit<Grant, 'caller'>>({ topics: 'topics', rights: 'rights' });
+const NOTE = storedForm<Omit<NoteSubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
+const DELETED = storedForm<Omit<DeletedLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
+
 /** A topic comes before its dead letters, because it is older. */
 export function topicSections({ all, grants, holdings, notes }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
-    Array.from(consumers.values(), (each) => [name, consumerRowOf(each)] as const);
+    Array.from(consumers.values(), (each) => [name, CONSUMER.encode(consumerRowOf(each))] as const);
   return [
-    [['topics'], topics.map((topic) => [topic.name, topicRowOf(topic)])],
+    [['topics'], topics.map((topic) => [topic.name, TOPIC.encode(topicRowOf(topic))])],
     [['consumers'], topics.flatMap(consumersOf)],
     [['messages'], messageRowsOf(topics)],
-    [['grants'], grants.all().map(({ caller, topics, rights }) => [caller, { topics, rights }])],
-    [['notes'], notes.all().map(({ owner, topic, consumer }) => [owner, { topic, consumer }])],
-    [
-      ['deletedLetters'],
-      Array.from(holdings.deletedLetters.values(), ({ owner, length, untilMs }) => [owner, { length, untilMs }]),
-    ],
+    [['grants'], grants.all().map((grant) => [grant.caller, GRANT.encode(grant)])],
+    [['notes'], notes.all().map((note) => [note.owner, NOTE.encode(note)])],
+    [['deletedLetters'], Array.from(holdings.deletedLetters.values(), (each) => [each.owner, DELETED.encode(each)])],
   ];
 }
 
@@ -43,55 +185,25 @@ export function topicSections({ all, grants, holdings, notes }: Topics): Section
 export function topicLoaderOf(topics: Topics, section: string): RowLoader<string, never> | undefined {
   switch (section) {
     case 'topics':
-      return (name, row: TopicRow) => loadTopic(topics, name, row);
+      return (name, row) => loadTopic(topics, name, TOPIC.decode(row));
     case 'consumers':
-      return (name, row: ConsumerRow) => loadConsumer(topics, loaded(topics, name), row);
+      return (name, row) => loadConsumer(topics, loaded(topics, name), CONSUMER.decode(row));
     case 'messages':
-      return (name, row: MessagesRow) => loadMessages(topics, loaded(topics, name), row);
+      return (name, row) => loadMessages(topics, loaded(topics, name), MESSAGES.decode(row));
     case 'grants':
-      return (caller, row: Omit<Grant, 'caller'>) => topics.grants.set({ caller, ...row });
+      return (caller, row) => topics.grants.set({ caller, ...GRANT.decode(row) });
     case 'notes':
-      return (owner, row: Omit<NoteSubject, 'owner'>) => void topics.notes.add({ owner, ...row });
+      return (owner, row) => void topics.notes.add({ owner, ...NOTE.decode(row) });
     case 'deletedLetters':
-      return (owner, row: Omit<DeletedLetters, 'owner'>) => topics.holdings.addDeleted({ owner, ...row });
+      return (owner, row) => topics.holdings.addDeleted({ owner, ...DELETED.decode(row) });
     default:
       return undefined;
   }
 }
 
 function topicRowOf(topic: Topic) {
-  const { owner, setBy, dueMs, isHeldBack, log } = topic;
-  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access } = topic.settings;
-  const {
-    topicId,
-    firstOffset,
-    firstFingerprint,
-    firstTimeMs,
-    deletedTimeMs,
-    nextOffset,
-    nextFingerprint,
-    index,
-    losses,
-  } = log.scalars;
-  const common = {
-    owner,
-    settings: { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, encoding, access },
-    setBy,
-    dueMs,
-    isHeldBack,
-    log: {
-      topicId,
-      firstOffset,
-      firstFingerprint,
-      firstTimeMs,
-      deletedTimeMs,
-      nextOffset,
-      nextFingerprint,
-      index,
-      losses,
-    },
-    segments: log.segmentRows(),
-  };
+  const { owner, settings, setBy, dueMs, isHeldBack, log } = topic;
+  const common = { owner, settings, setBy, dueMs, isHeldBack, log: log.scalars, segments: log.segmentRows() };
   if (topic.kind === 'deadLetters') {
     const { kind, root, consumerName, sentBackOffset, doneOffset } = topic;
     return { kind, ...common, root: root.name, consumerName, sentBackOffset, doneOffset };
@@ -119,11 +231,10 @@ function consumerRowOf(consumer: Consumer) {
     return { kind, ...common, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId };
   }
   const { kind, dueMs, deadOffset, isAtLimit, deliveries, outline, deadOutline, letter } = consumer;
-  const { maxDeliveries, backoffMs, maxBackoffMs } = consumer.policy;
   return {
     kind,
     ...common,
-    policy: { maxDeliveries, backoffMs, maxBackoffMs },
+    policy: consumer.policy,
     dueMs,
     deadOffset,
     isAtLimit,
@@ -151,7 +262,7 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
 }
 
 /** A consumer can have a million messages. So they are copied now, and encoded in small steps later. */
-function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, MessagesRow]> {
+function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, unknown]> {
   const tables = topics.flatMap(({ name: topic, consumers }) =>
     [...consumers.values()].flatMap((each) =>
       each.kind === 'shared' && each.deliveries.table.count > 0
@@ -159,17 +270,17 @@ function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, Mes
         : [],
     ),
   );
-  function* chunks(): Generator<readonly [string, MessagesRow]> {
+  function* chunks(): Generator<readonly [string, unknown]> {
     for (const { topic, consumer, frozen } of tables) {
       let rows: StoredRow[] = [];
       for (const row of frozen) {
         if (rows.length === MESSAGES_PER_ROW) {
-          yield [topic, { consumer, rows }];
+          yield [topic, MESSAGES.encode({ consumer, rows })];
           rows = [];
         }
         rows.push(row);
       }
-      yield [topic, { consumer, rows }];
+      yield [topic, MESSAGES.encode({ consumer, rows })];
     }
   }
   return chunks();

@@ -168,6 +168,17 @@ describe('the service', () => {
     expect(send(undefined)?.slice(0, 2)).toEqual([null, 'INVALID_MESSAGE']);
   });
 
+  it('refuses a newer envelope by name, registers nobody, and says which version to use', () => {
+    const { send, callerId } = start(counter);
+    expect(send([0, 7, 2, SECRET])).toEqual([
+      7,
+      'FORMAT_TOO_NEW',
+      expect.stringContaining('aeron-envelope version=2'),
+      1,
+    ]);
+    expect(send([0, 8, 1, SECRET])).toEqual([8, null, Number(callerId) + 1]);
+  });
+
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
     send([4, 0, [0], 1, 2, 'code', false, 0, 'secret'], 'mallory');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 
-import { fail, mixText } from '@aeron/core/internal';
+import { FORMATS, fail, mixText, newerVersion } from '@aeron/core/internal';
 import {
   ACTIVATE,
   type Activate,
@@ -336,7 +336,11 @@ export class Requests {
   #onHello(session: ClientSession, hello: Hello): void {
     const { id, protocolVersion, secret } = hello;
     const { scalars, callers, earlyHellos } = this.#state;
-    if (protocolVersion !== PROTOCOL_VERSION) {
+    const newer = newerVersion(FORMATS.envelope, protocolVersion);
+    if (newer !== undefined) {
+      // The data lets a newer client say hello again, in a version that both know.
+      this.#replies.answer(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
+    } else if (protocolVersion !== PROTOCOL_VERSION) {
       const facts = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
       this.#replies.answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
     } else if (scalars.version === 0) {

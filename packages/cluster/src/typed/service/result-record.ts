@@ -6,7 +6,7 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { FNV_OFFSET_BASIS, fnv1a } from '@aeron/core/internal';
+import { behindStamps, FNV_OFFSET_BASIS, FORMATS, fnv1a, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
 import { messageOf } from '@aeron/services/internal';
 import type { Cluster } from '../../service/cluster.ts';
 
@@ -14,6 +14,9 @@ export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
 /** Two slots are written in turn, so that a kill leaves one whole. */
 const SLOT_LENGTH = 32;
+const FIRST_SLOT = STAMP_LENGTH;
+const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
+const STAMP = stampsOf(FORMATS.results);
 const POSITION = 0;
 const TIME = 8;
 const HASH = 16;
@@ -25,7 +28,7 @@ export class ResultRecord {
   #file: { readonly view: DataView; unmap(): void } | undefined;
   /** The newest note of an earlier run, until the replay has reached it. */
   #expected: ReturnType<typeof newestNote>;
-  #offset = 0;
+  #offset = FIRST_SLOT;
 
   constructor(cluster: Cluster) {
     const { config, onError } = cluster.context;
@@ -57,7 +60,7 @@ export class ResultRecord {
     const view = this.#file?.view;
     if (view !== undefined) {
       const offset = this.#offset;
-      this.#offset = SLOT_LENGTH - offset;
+      this.#offset = offset === FIRST_SLOT ? SECOND_SLOT : FIRST_SLOT;
       view.setFloat64(offset + POSITION, logPosition, true);
       view.setFloat64(offset + TIME, time, true);
       view.setInt32(offset + HASH, hash, true);
@@ -81,14 +84,22 @@ export class ResultRecord {
       files.kind(this.#path) === 'file'
         ? mapper.map(this.#path, { access: 'read-write' })
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
-    this.#file = { view: new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH), unmap: () => mapped.unmap() };
-    this.#expected = newestNote(this.#file.view);
+    const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
+    this.#expected = newestNote(view, this.#path);
+    this.#file = { view, unmap: () => mapped.unmap() };
+    if (this.#expected === undefined) {
+      new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(STAMP);
+    }
   }
 }
 
 /** @param view of the file. */
-export function newestNote(view: DataView): { logPosition: number; time: number; hash: number } | undefined {
-  return (view.byteLength === FILE_LENGTH ? [0, SLOT_LENGTH] : [])
+export function newestNote(
+  view: DataView,
+  path: string,
+): { logPosition: number; time: number; hash: number } | undefined {
+  const slots = behindStamps(STAMP, new Uint8Array(view.buffer, view.byteOffset, view.byteLength), path);
+  return (slots?.length === FILE_LENGTH - STAMP_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
     .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
     .map((offset) => ({
       logPosition: view.getFloat64(offset + POSITION, true),

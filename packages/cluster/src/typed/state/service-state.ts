@@ -2,7 +2,7 @@
 /** All that a typed service replicates. It changes only in entries of the log. */
 
 import { AeronError } from '@aeron/core';
-import { assert, fail } from '@aeron/core/internal';
+import { assert, fail, storedForm } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -47,6 +47,27 @@ export type StoredTimer = readonly [name: string, input?: unknown];
 /** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
 export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state');
+
+const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
+  engineLevel: 'engineLevel',
+  isLevelHeld: 'isLevelHeld',
+  version: 'version',
+  outline: 'outline',
+  failedVersion: 'failedVersion',
+  memberSecret: 'memberSecret',
+  resultHash: 'resultHash',
+  heapLength: 'heapLength',
+  diskLength: 'diskLength',
+  reserveLength: 'reserveLength',
+  operatorLimits: ['operatorLimits', 'keys are data'],
+  diskLevel: 'diskLevel',
+  lastCallerId: 'lastCallerId',
+  lastTimerId: 'lastTimerId',
+  nextKeySweepMs: 'nextKeySweepMs',
+  lastTopicId: 'lastTopicId',
+  lastToken: 'lastToken',
+  topicTimerMs: 'topicTimerMs',
+});
 
 export class ServiceState {
   /** What this member can run. It is not replicated. */
@@ -111,7 +132,7 @@ export class ServiceState {
       ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
     );
     return writeSections([
-      [['scalars'], Object.entries(this.scalars)],
+      [['scalars'], Object.entries(SCALARS.encode(this.scalars))],
       [['timers'], this.timers.frozen()],
       [['postponedTimers'], [...this.postponedTimers].entries()],
       [['announcements'], announcements],
@@ -170,7 +191,7 @@ export class ServiceState {
           if (name === 'engineLevel' && value !== 0) {
             requireLevel(this.engine, value);
           }
-          Object.assign(this.scalars, { [name]: value });
+          Object.assign(this.scalars, SCALARS.decode({ [name]: value }));
         };
       case 'timers':
         return (timerId, [name, given]: StoredTimer) => {

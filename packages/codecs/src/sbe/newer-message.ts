@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Our own messages share the schemas of the reference, and so the version in their header. A message that older
+ * releases must not misread gets a new template id instead. See ADR 287.
+ */
+import { type AeronError, type AtomicBuffer, tooNew } from '@aeron/core/internal';
+import type { SbeSchema } from './router.ts';
+
+const FIRST_OWN_TEMPLATE_ID = 1000;
+const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
+
+/** @returns undefined unless the message is one of ours that this release does not know. */
+export function newerMessage(
+  schema: SbeSchema,
+  buffer: AtomicBuffer,
+  offset: number,
+  length: number,
+): AeronError | undefined {
+  const { header, id } = schema;
+  const templateId = length < header.length ? 0 : header.templateId(buffer, offset);
+  return templateId < FIRST_OWN_TEMPLATE_ID || header.schemaId(buffer, offset) !== id || idsOf(schema).has(templateId)
+    ? undefined
+    : tooNew(`schemaId=${id} templateId=${templateId}`);
+}
+
+/** @throws AeronError FORMAT_TOO_NEW. */
+export function refuseNewerMessage(schema: SbeSchema, buffer: AtomicBuffer, offset: number, length: number): void {
+  const error = newerMessage(schema, buffer, offset, length);
+  if (error !== undefined) {
+    throw error;
+  }
+}
+
+function idsOf(schema: SbeSchema): ReadonlySet<number> {
+  let ids = knownIds.get(schema);
+  if (ids === undefined) {
+    ids = new Set(Object.values(schema.messages).map(({ templateId }) => templateId));
+    knownIds.set(schema, ids);
+  }
+  return ids;
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { behindStamps, FORMATS, STAMP_LENGTH, stampsOf } from './formats.ts';
+import { storedForm } from './stored-names.ts';
+
+it.each(Object.values(FORMATS))('tells a newer stamp of $magic from a flipped bit and from a torn write', (format) => {
+  const stamp = stampsOf(format);
+  const newer = stampsOf({ ...format, version: format.version + 1 });
+  const read = (content: Uint8Array) => behindStamps(stamp, content, '/file');
+  expect([stamp.length, read(Uint8Array.of(...stamp, 7))]).toEqual([STAMP_LENGTH, Uint8Array.of(7)]);
+  expect(() => read(newer)).toThrow(`format=${format.magic} version=${format.version + 1}`);
+  const damaged = [...stamp.keys()].flatMap((at) => [
+    stamp.slice(0, at),
+    stamp.slice().fill(0, at),
+    ...[1, 2, 4, 8, 16, 32, 64, 128].map((mask) => stamp.map((byte, each) => (each === at ? byte ^ mask : byte))),
+  ]);
+  expect(damaged.filter(read)).toEqual([]);
+});
+
+it('finds an unknown format behind a damaged stamp', () => {
+  const content = stampsOf(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
+  expect(() => behindStamps(stampsOf(FORMATS.memberRecord), content, '/file')).toThrow('format=aeron-future');
+});
+
+it('stores the names and the order of the table, and nothing else', () => {
+  const form = storedForm<{ count: number; items: ({ id: number } | null)[]; note?: string }>({
+    count: 'n',
+    items: ['list', { id: 'key' }],
+    note: 'note',
+  });
+  const value = { items: [{ id: 1, cache: 2 }, null], count: 0 };
+  expect(JSON.stringify(form.encode(value))).toBe('{"n":0,"list":[{"key":1},null]}');
+  expect(form.decode(form.encode(value))).toStrictEqual({ count: 0, items: [{ id: 1 }, null] });
+});

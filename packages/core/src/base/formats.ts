@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The formats that the reference does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with stamps:
+ *
+ *     0                         18        22  23                       31
+ *     | magic, and then spaces  | version |   | FNV-1a of bytes 0..21  | line feed |
+ *
+ * The checksum tells a newer version, which nothing may touch, from damage, which is repaired.
+ */
+import { AeronError, FNV_OFFSET_BASIS, fnv1a } from '@aeron/base/internal';
+
+export interface Format {
+  /** It is also the name in errors. */
+  readonly magic: string;
+  /** The newest that this release reads, and the one that it writes. */
+  readonly version: number;
+  /** The names of the files that begin with its stamp. */
+  readonly fileName?: RegExp;
+}
+
+export const FORMATS = {
+  commitFile: { magic: 'aeron-commit', version: 1, fileName: /^\d+\.commit$/ },
+  timeIndex: { magic: 'aeron-time-index', version: 1, fileName: /^\d+\.time$/ },
+  pendingChanges: { magic: 'aeron-pending', version: 1, fileName: /^archive-pending\.dat$/ },
+  migration: { magic: 'aeron-migration', version: 1, fileName: /^migration-\d+-to-\d+\.dat$/ },
+  checkpoint: { magic: 'aeron-checkpoint', version: 1, fileName: /\.checkpoint$/ },
+  memberRecord: { magic: 'aeron-member', version: 1, fileName: /^member-state-[01]\.dat$/ },
+  results: { magic: 'aeron-results', version: 1, fileName: /^typed-results\.dat$/ },
+  restorePoint: { magic: 'aeron-point', version: 1, fileName: /^(\d+\.point|unfinished)$/ },
+  serviceFile: { magic: 'aeron-service-file', version: 2 },
+  topicSegment: { magic: 'aeron-topic', version: 1 },
+  typedSnapshot: { magic: 'aeron-typed', version: 6 },
+  clusterLog: { magic: 'aeron-log', version: 1 },
+  eventControl: { magic: 'AEVC', version: 1 },
+  privateKey: { magic: 'aeron-private-key', version: 1 },
+  peers: { magic: 'aeron-peers', version: 1 },
+  revocations: { magic: 'aeron-revocations', version: 1 },
+  keyToken: { magic: 'aeron-key', version: 1 },
+  security: { magic: 'aeron-security', version: 1 },
+  envelope: { magic: 'aeron-envelope', version: 1 },
+  gatewayFrames: { magic: 'aeron-gateway', version: 1 },
+  http: { magic: 'aeron-http', version: 1 },
+} as const satisfies Record<string, Format>;
+
+/**
+ * These lie within recordings, or at positions that are replicated. So the record of a member and the manifest of a
+ * backup have their stamps, where a start finds them before it writes anything.
+ */
+export const REPLICATED_FORMATS: readonly Format[] = [
+  FORMATS.serviceFile,
+  FORMATS.topicSegment,
+  FORMATS.typedSnapshot,
+  FORMATS.clusterLog,
+];
+
+export const STAMP_LENGTH = 32;
+/** All stamps of a file lie within this many bytes, in every version. */
+export const MAX_STAMPS_LENGTH = 8 * STAMP_LENGTH;
+const MAGIC_LENGTH = 18;
+const CHECKED_LENGTH = 22;
+
+/** @param facts name the format, and where it was found. */
+export function tooNew(facts: string): AeronError {
+  return new AeronError('FORMAT_TOO_NEW', `a newer release has written this: ${facts}. Install that release here`);
+}
+
+/** @param place `name=value`. @returns undefined unless the version is newer than that of this release. */
+export function newerVersion({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
+  return found > version
+    ? tooNew(`format=${magic} version=${found} supportedVersion=${version} ${place}`.trimEnd())
+    : undefined;
+}
+
+/** @throws AeronError FORMAT_TOO_NEW. */
+export function refuseNewer(format: Format, found: number, place?: string): void {
+  const error = newerVersion(format, found, place);
+  if (error !== undefined) {
+    throw error;
+  }
+}
+
+/** For texts that people write or copy. They begin with `MAGIC-VERSION` unless their version is 1. */
+export function versionOfText({ magic }: Format, text: string): number {
+  return Number(new RegExp(`^\\s*${magic}-(\\d{1,4})\\b`).exec(text)?.[1] ?? 1);
+}
+
+export function stampsOf(...formats: readonly Format[]): Uint8Array {
+  const encoder = new TextEncoder();
+  const lines = formats.map(({ magic, version }) => {
+    const text = magic.padEnd(MAGIC_LENGTH) + String(version).padStart(CHECKED_LENGTH - MAGIC_LENGTH);
+    return text + endOfStamp(encoder.encode(text));
+  });
+  return encoder.encode(lines.join(''));
+}
+
+function endOfStamp(stamp: Uint8Array): string {
+  return ` ${(fnv1a(FNV_OFFSET_BASIS, stamp, 0, CHECKED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
+}
+
+/** @throws AeronError FORMAT_TOO_NEW if an intact stamp names a newer version, or a format that is unknown. */
+export function refuseNewerStamps(content: Uint8Array, path: string): void {
+  for (let end = STAMP_LENGTH; end <= Math.min(content.length, MAX_STAMPS_LENGTH); end += STAMP_LENGTH) {
+    const stamp = content.subarray(end - STAMP_LENGTH, end);
+    const text = String.fromCharCode(...stamp);
+    if (text.endsWith(endOfStamp(stamp))) {
+      const magic = text.slice(0, MAGIC_LENGTH).trimEnd();
+      const format = Object.values(FORMATS).find((each) => each.magic === magic) ?? { magic, version: 0 };
+      refuseNewer(format, Number(text.slice(MAGIC_LENGTH, CHECKED_LENGTH)), `path=${path}`);
+    }
+  }
+}
+
+/** @returns what follows the stamps; undefined if they are damaged. @throws AeronError FORMAT_TOO_NEW. */
+export function behindStamps(stamps: Uint8Array, content: Uint8Array, path: string): Uint8Array | undefined {
+  refuseNewerStamps(content, path);
+  return stamps.every((byte, at) => content[at] === byte) ? content.subarray(stamps.length) : undefined;
+}
+
+export function encodeStampedJson(format: Format, value: unknown): Uint8Array {
+  return new TextEncoder().encode(`${String.fromCharCode(...stampsOf(format))}${JSON.stringify(value)}\n`);
+}
+
+/** @returns null if the file is damaged. @throws AeronError FORMAT_TOO_NEW. */
+export function decodeStampedJson(format: Format, content: Uint8Array, path: string): unknown {
+  const json = behindStamps(stampsOf(format), content, path);
+  try {
+    return json === undefined ? null : JSON.parse(new TextDecoder().decode(json));
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The check that comes before the first write to a directory, because each start repairs what it can't read. */
+import { FORMATS, type Format, MAX_STAMPS_LENGTH, refuseNewerStamps } from '../base/formats.ts';
+import { withOpenFile } from './durable-files.ts';
+import type { Files } from './ports.ts';
+
+/** The reader of such a file reports that in its own words, or repairs it. It checks the stamps again. */
+const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
+
+/** Reads the stamps of our files in a directory, which need not exist. @throws AeronError FORMAT_TOO_NEW. */
+export function refuseNewerFiles(files: Files, directory: string): void {
+  const formats: readonly Format[] = Object.values(FORMATS);
+  const head = new Uint8Array(MAX_STAMPS_LENGTH);
+  for (const name of ifReadable(() => files.list(directory)) ?? []) {
+    if (formats.some(({ fileName }) => fileName?.test(name))) {
+      const path = `${directory}/${name}`;
+      const length = ifReadable(() => withOpenFile(files, path, 'read', (file) => file.read(0, head, 0, head.length)));
+      refuseNewerStamps(head.subarray(0, length ?? 0), path);
+    }
+  }
+}
+
+function ifReadable<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (UNREADABLE_CODES.has((error as { readonly code?: unknown }).code)) {
+      return undefined;
+    }
+    throw error;
+  }
+}
