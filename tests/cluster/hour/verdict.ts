@@ -38,6 +38,7 @@ const ROUTINE = [
   /^key accepted: /,
   /^member \d (belongs to the cluster|of the topic server is running|leads|follows)/,
   /^member \d leaves its term: .*(transfers|has given up its) leadership/,
+  /^member \d has an empty directory and waits for other members/,
   /^its gateway is at /,
   /^retention deleted /,
   /^the last run had no error/,
