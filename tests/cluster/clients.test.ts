@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One suite for the client over UDP and the thin client, on three members with gateways. */
+
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { type ClientOf, type ConnectionChange, connect } from '@aeron/cluster/typed';
 import { AeronError } from '@aeron/core';
@@ -30,6 +33,10 @@ let started: { child: Child; url: string }[];
 
 const leader = () => started[clients.udp.cluster.session?.leaderMemberId ?? 0] as (typeof started)[0];
 const start = (self: string) => members.start(self, { peers, gateway: self });
+
+async function startEnded(): Promise<void> {
+  started = await Promise.all(started.map((each, id) => (each.child.isRunning ? each : start(peers[id] as string))));
+}
 
 beforeAll(async () => {
   peers.push(await freeAddress(), await freeAddress(), await freeAddress());
@@ -160,11 +167,24 @@ it('both report an outage and its end once, and go on', async () => {
     const lost = leader();
     await lost.child.kill();
     await until(() => lists.every((list) => list.length > 0), 'the reports', LIMIT_MS);
-    await start(peers[started.indexOf(lost)] as string);
+    await startEnded();
   });
   for (const list of lists) {
     // A busy machine may cause a further outage.
     expect(list.map(({ isConnected }) => isConnected).join('')).toMatch(/^(falsetrue)+$/);
     expect(list[0]).toMatchObject({ cause: { message: expect.stringMatching(/leader|gateway/) } });
   }
+});
+
+it('a leader that is stopped keeps its gateway until it has handed over, and no call fails', async () => {
+  await until(async () => (await clients.udp.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
+  await goThrough('planned', async () => {
+    const { child, url } = leader();
+    const socket = createConnection(Number(new URL(url).port), '127.0.0.1').resume();
+    await once(socket, 'connect');
+    const printedLength = child.stderr.length;
+    child.signal('SIGTERM');
+    await once(socket, 'close');
+    expect(child.stderr.slice(printedLength)).toMatch(/transfers leadership|leadership transfer/);
+  });
 });

@@ -11,3 +11,4 @@ const properties = {
 };
 const member = await serve(shop, { ...options, properties });
 console.log(`url=${member.gatewayUrl}`);
+process.once('SIGTERM', () => void member.close());

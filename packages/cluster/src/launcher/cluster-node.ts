@@ -71,13 +71,18 @@ export interface ClusterNodeOptions {
   readonly beforeModuleStart?: () => Promise<void>;
 }
 
+export interface RunningNode extends Part {
+  /** Lets a leader hand over before `close`, which then does not try again. It never rejects. */
+  handOver(): Promise<void>;
+}
+
 /**
  * Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands
  * over.
  *
  * @throws what the parts throw.
  */
-export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
+export async function launchNode(options: ClusterNodeOptions): Promise<RunningNode> {
   preferArenas();
   const node = new NodeLauncher(options);
   const parts = await startParts(node.starts());
@@ -88,7 +93,12 @@ export async function launchNode(options: ClusterNodeOptions): Promise<Part> {
   };
   const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
   closed.catch(() => undefined); // the caller may attach its handler later
-  return { closed, close: () => closing ?? node.transferLeadership().then(close) };
+  let transfer: Promise<void> | undefined;
+  const handOver = async (): Promise<void> => {
+    transfer ??= closing ?? node.transferLeadership();
+    await transfer;
+  };
+  return { closed, handOver, close: () => closing ?? handOver().then(close) };
 }
 
 class NodeLauncher {
@@ -147,12 +157,13 @@ class NodeLauncher {
     ];
   }
 
-  /** Transfers leadership. If that fails, the others elect a leader as after a crash. */
-  async transferLeadership(): Promise<void> {
+  /** If the transfer fails, the others elect a leader as after a crash. @returns undefined if none is needed. */
+  transferLeadership(): Promise<void> | undefined {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
-      await module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#options.onError);
+      return module.transferLeadership().then(() => sleep(FOLLOW_AFTER_TRANSFER_MS), this.#options.onError);
     }
+    return undefined;
   }
 
   #has(part: NodePart): boolean {

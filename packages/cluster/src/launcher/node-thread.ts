@@ -14,16 +14,15 @@ import {
   threadModule,
 } from '@aeron/core/internal';
 import { OwnedDirectory } from '@aeron/driver/internal';
-import { launchNode } from './cluster-node.ts';
+import { launchNode, type RunningNode } from './cluster-node.ts';
 import type { NodeSources } from './node-defaults.ts';
-import type { Part } from './start-parts.ts';
 
 /** @param beforeModuleStart must not reject. @throws ConfigurationError in a bundle; what the parts throw. */
 export async function startNodeThread(
   sources: NodeSources,
   onError: ErrorHandler,
   beforeModuleStart: () => Promise<void>,
-): Promise<Part> {
+): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
   // The driver can fall back to the event loop. A member can't: application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
@@ -66,6 +65,7 @@ export async function runNodeThread({
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {
     server: { closed: node.closed, close, fail: close, closeNow: () => undefined },
+    handOver: node.handOver,
   };
 }
 

@@ -20,6 +20,7 @@ import { ClusteredServiceContainer } from '../service/service-container.ts';
 import type { ServiceClient } from '../typed/open-client.ts';
 import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
+import type { RunningNode } from './cluster-node.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { planMemberGateway, startGateway } from './gateway-thread.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults, withNodeDefaults } from './node-defaults.ts';
@@ -136,6 +137,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const sources = sourcesOf(options, self, peers);
   const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
   let gatewayUrl: string | undefined;
+  let node: RunningNode;
   limitHeapGrowth();
   preferArenas();
   const launch = (): Promise<Part> =>
@@ -150,12 +152,16 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     });
   const member = await startRestartable(() => [
     () => answerNodeProbes(options.health, sources),
-    () => startMember(sources, errorHandler, launch),
+    async () => {
+      node = await startMember(sources, errorHandler, launch);
+      return node;
+    },
     ...plans.map((plan) => async () => {
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
       const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
       gatewayUrl = started.url;
-      return started;
+      // Its clients move on after a leadership transfer, so that no call waits for both (ADR 288).
+      return { closed: started.closed, close: () => node.handOver().then(started.close) };
     }),
   ]);
   const clients = new Set<ServiceClient<S>>();
@@ -249,7 +255,11 @@ function followsFromShutdown(error: unknown): boolean {
  * A consensus module that restarts for a repair needs a new service. It waits until the old service has closed, or it
  * could read that service's last messages.
  */
-async function startMember(sources: NodeSources, onError: ErrorHandler, launch: () => Promise<Part>): Promise<Part> {
+async function startMember(
+  sources: NodeSources,
+  onError: ErrorHandler,
+  launch: () => Promise<Part>,
+): Promise<RunningNode> {
   let services: readonly Part[] = [];
   let replacing = Promise.resolve();
   const failures: unknown[] = [];
@@ -289,5 +299,5 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
     await close([node]);
   }
   const closed = Promise.race([node.closed, failed]).finally(() => close([node]));
-  return { closed, close: () => closeInReverse([node]).then(() => closed) };
+  return { closed, handOver: () => node.handOver(), close: () => closeInReverse([node]).then(() => closed) };
 }

@@ -29,6 +29,8 @@ export interface ServerThread<Data, Message> {
 
 export interface StartedServer {
   readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
+  /** Passes the work of the server on to others, when its owner asks for that. It must not reject. */
+  readonly handOver?: () => Promise<void>;
   /** Plain data about the running server for its owner. */
   readonly info?: unknown;
 }
@@ -44,6 +46,7 @@ export async function serveServerThread<Data, Message>(
 ): Promise<void> {
   const post = (message: FromThread): void => context.post(message);
   let server: StartedServer['server'] | undefined;
+  let handOver: StartedServer['handOver'];
   let threads: RelayedThreads | undefined;
   let isCloseWanted = false;
   let onDone: (() => void) | undefined;
@@ -53,6 +56,9 @@ export async function serveServerThread<Data, Message>(
       case 'close':
         isCloseWanted = true;
         void server?.close();
+        break;
+      case 'hand-over':
+        void Promise.resolve(handOver?.()).then(() => post({ kind: 'handed-over' }));
         break;
       case 'fail':
         void server?.fail?.(errorFromData(received.error));
@@ -81,6 +87,7 @@ export async function serveServerThread<Data, Message>(
       },
     });
     server = started.server;
+    handOver = started.handOver;
     // After a crash of the thread, its sockets and files would stay open in the process, and its clients would wait.
     context.onExit(() => started.server.closeNow());
     post({ kind: 'ready', info: started.info });

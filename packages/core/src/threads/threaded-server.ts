@@ -65,6 +65,7 @@ export class ThreadedServer {
   readonly #agentThreads: ThreadRelay;
   readonly #handlers: ThreadHandlers;
   #onReady: () => void = () => undefined;
+  #onHandedOver: () => void = () => undefined;
   #isReady = false;
   #failure: Error | undefined;
   /** Whether the server has closed its agents and released its files. */
@@ -97,6 +98,21 @@ export class ThreadedServer {
   /** Whether the owner has asked the running thread to close. */
   get isClosing(): boolean {
     return this.#closeTimer !== undefined;
+  }
+
+  /** Waits for `handOver` of the server, unless its thread ends or hangs. One call at a time. It never rejects. */
+  async handOver(): Promise<void> {
+    if (this.isClosing || this.#hasExited) {
+      return;
+    }
+    const { scheduler } = this.#platform;
+    const timer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onHandedOver(), false);
+    const handedOver = new Promise<void>((resolve) => {
+      this.#onHandedOver = resolve;
+    });
+    this.#post({ kind: 'hand-over' });
+    await Promise.race([handedOver, this.#thread.exited]);
+    scheduler.cancel(timer);
   }
 
   close(): Promise<void> {
@@ -137,6 +153,9 @@ export class ThreadedServer {
         break;
       case 'call':
         void this.#handlers.onCall?.().then(() => this.#post({ kind: 'done' }));
+        break;
+      case 'handed-over':
+        this.#onHandedOver();
         break;
       case 'thread-request':
         this.#agentThreads.onRequest(message.request);

@@ -6,7 +6,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer, IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
 import { ConfigurationError } from '@aeron/base/internal';
 import { FORMATS } from '@aeron/core/internal';
@@ -26,8 +25,6 @@ const CHECK_INTERVAL_MS = 1000;
 const WARNING_INTERVAL_MS = 60_000;
 /** The time for clients to read that the gateway is ending. */
 const CLOSE_MS = 500;
-/** The time for them to reach another gateway. A leadership transfer may follow, and no call should wait for both. */
-const MOVE_MS = 200;
 /** After a restart, all clients come at once. */
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
@@ -127,14 +124,12 @@ export async function listen(
       clearInterval(timer);
       const closed = new Promise((resolve) => server.close(resolve));
       const reason = refusal('UNAVAILABLE', 'the gateway is ending');
-      const moved = gate.visits.size > 0 ? sleep(MOVE_MS) : undefined;
       gate.visits.forEach((visit) => void visit.end(reason));
       gate.sockets.expire(Number.POSITIVE_INFINITY);
       const overdue = setTimeout(() => gate.sockets.close(), CLOSE_MS);
       await closed;
       clearTimeout(overdue);
       api.close();
-      await moved;
     },
   };
 }
