@@ -34,8 +34,8 @@ export const UNPROVEN_RETRY_MAX_MS = 8000;
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** For this long an attempt repeats the same initiation, which costs neither side a key agreement. */
 export const REPEAT_MS = 3000;
-/** Responses to one initiation and its repetitions. */
-export const RESPONSES_MAX = 10;
+/** Responses to one initiation and its repetitions. A hastened initiator repeats it in each tick. */
+export const RESPONSES_MAX = REPEAT_MS / TICK_MS;
 /** A peer that has never answered is reported after this time. */
 export const UNANSWERED_REPORT_MS = 10_000;
 /** Of the initiations of one key that are older than its window, one is answered in this time. */

@@ -150,6 +150,19 @@ describe('a session', () => {
     expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
   });
 
+  it('begins right after a short loss of responses, also if its initiations were hastened', () => {
+    const { scene, tap, a, b } = pair();
+    const invite = (): void => {
+      a.socket.hastenHandshake(b.address);
+      a.send('x', b.address);
+    };
+    tap.onDatagram = (datagram) => (kind(datagram) === Kind.RESPONSE ? 'drop' : 'pass');
+    scene.elapse(500, invite, 10);
+    tap.onDatagram = () => 'pass';
+    scene.elapse(600, () => a.send('x', b.address), 10);
+    expect([b.received.length > 0, b.sessionCount, b.counts.replayed]).toEqual([true, 1, 0]);
+  });
+
   it('works if both ends begin at once, on a bad network', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { scene, a, b } = pair(seed);
