@@ -5,6 +5,7 @@
  * heap. See ADR 189.
  */
 
+import { readFileSync } from 'node:fs';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadEnd } from '../native/thread-end.ts';
@@ -55,7 +56,23 @@ function cancelling(unmap: () => void): () => void {
  * those that an election needs. See ADR 288.
  */
 export function preferArenas(): void {
-  singleCount = SINGLE_COUNT;
+  if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {
+    singleCount = SINGLE_COUNT;
+  }
+}
+
+/**
+ * Under `ulimit -v`, an arena takes addresses that the heap may need later. With strict overcommit, its released slots
+ * count as memory.
+ */
+export function areAddressesScarce(read: (path: string) => string): boolean {
+  try {
+    return (
+      /^Max address space +\d/m.test(read('/proc/self/limits')) || read('/proc/sys/vm/overcommit_memory') === '2\n'
+    );
+  } catch {
+    return false; // only Linux has these files
+  }
 }
 
 /** Whether the next mapping of this length belongs in an arena. */
