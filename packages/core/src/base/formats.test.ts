@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { behindStamps, FORMATS, STAMP_LENGTH, stampsOf } from './formats.ts';
+import { behindStamps, FORMATS, STAMP_LENGTH, stampsOf, versionOfText } from './formats.ts';
 import { storedForm } from './stored-names.ts';
 
 it.each(Object.values(FORMATS))('tells a newer stamp of $magic from a flipped bit and from a torn write', (format) => {
@@ -19,6 +19,16 @@ it.each(Object.values(FORMATS))('tells a newer stamp of $magic from a flipped bi
 it('finds an unknown format behind a damaged stamp', () => {
   const content = stampsOf(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
   expect(() => behindStamps(stampsOf(FORMATS.memberRecord), content, '/file')).toThrow('format=aeron-future');
+});
+
+it.each([
+  ['aeron-revocations-2\nann', 2],
+  ['\uFEFF# managed by a tool\r\n\r\n  aeron-revocations-2\r\nann', 2],
+  ['# aeron-revocations-2\nann', 1],
+  ['aeron-revocations-2-reader\n', 1],
+  ['ann\naeron-revocations-2', 1],
+])('the text %j has version %d', (text, version) => {
+  expect(versionOfText(FORMATS.revocations, text)).toBe(version);
 });
 
 it('stores the names and the order of the table, and nothing else', () => {

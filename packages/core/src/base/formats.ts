@@ -79,9 +79,10 @@ export function refuseNewer(format: Format, found: number, place?: string): void
   }
 }
 
-/** For texts that people write or copy. They begin with `MAGIC-VERSION` unless their version is 1. */
+/** For texts that people write or copy. Behind any comments, they begin with `MAGIC-VERSION` unless that is 1. */
 export function versionOfText({ magic }: Format, text: string): number {
-  return Number(new RegExp(`^\\s*${magic}-(\\d{1,4})\\b`).exec(text)?.[1] ?? 1);
+  const firstWord = /^[ \t\uFEFF]*([^#\s][^\s:+]*)/m.exec(text)?.[1] ?? '';
+  return Number(new RegExp(`^${magic}-(\\d{1,4})$`).exec(firstWord)?.[1] ?? 1);
 }
 
 export function stampsOf(...formats: readonly Format[]): Uint8Array {
