@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { basename } from 'node:path/posix';
 import { CheckpointFile } from '@aeron/archive/client/following/checkpoint';
 import { COMMANDS } from '@aeron/archive/tools/archive-tool';
-import type { SimulatedCluster } from '@aeron/cluster/testing';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { FORMATS, type Format, REPLICATED_FORMATS, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
 import { shop, useEverything } from './history.ts';
@@ -126,6 +126,22 @@ it('each file has a stamp, and a newer one stops members and tools before they w
     await cluster.until(() => !node.isRunning);
     expect(node.failure?.message).toMatch(/newer release.*templateId=1999/);
     expect(node.disk.copy('/data/cluster/recording.log')).toEqual(entries);
+    jest.restoreAllMocks();
+    await cluster.recover();
+  }));
+
+it('a member that is given a newer snapshot stops, and does not copy it again and again', () =>
+  run(3, async (cluster) => {
+    const client = await connect(cluster, shop);
+    await client.place('first');
+    await cluster.snapshot();
+    const node = cluster.nodes.find((each) => each !== cluster.leader) as SimulatedNode;
+    node.wipeDisk();
+    disguise('ServiceFileList');
+    node.start();
+    const retries = () => node.errors.filter(({ message }) => message.includes('tries again'));
+    await cluster.until(() => !node.isRunning || retries().length > 1);
+    expect(node.failure?.message ?? node.errors.join()).toMatch(/can't start: a newer release.*templateId=1999/);
     jest.restoreAllMocks();
     await cluster.recover();
   }));

@@ -15,6 +15,7 @@ import {
   AeronError,
   type AgentTerminationError,
   ConfigurationError,
+  isAeronError,
   NS_PER_MS,
   type Task,
   toError,
@@ -472,6 +473,7 @@ export class Installer {
     if (!(yield* room.makeForSnapshots(logPosition))) {
       return undefined;
     }
+    let newerCount = 0;
     for (const source of sources) {
       const { memberId } = source;
       const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
@@ -486,6 +488,10 @@ export class Installer {
         );
         lists = yield* readFileLists(archive, config, snapshots);
       } catch (cause) {
+        // Damage in a recording without checksums can look like this, so each source gets its turn.
+        if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
+          throw cause;
+        }
         const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
         onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
         yield* room.onFailedCopy(cause);
