@@ -266,8 +266,11 @@ describe('a reader of a recording', () => {
     });
     await history.record(['b1']);
     const second = taking(history, history.client().consume(0, options))(1).catch((error) => error);
-    expect(await second).toMatchObject({ ...CHANGED, message: expect.stringContaining('delete /checkpoints/a.json') });
-    stage.platform().files.deleteFile('/checkpoints/a.json');
+    expect(await second).toMatchObject({
+      ...CHANGED,
+      message: expect.stringContaining('delete /checkpoints/a.checkpoint'),
+    });
+    stage.platform().files.deleteFile('/checkpoints/a.checkpoint');
     expect(await taking(history, history.client().consume(0, options))(1)).toEqual(['b1']);
   });
 });
