@@ -63,7 +63,7 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind', async () => {
+it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind @nightly', async () => {
   const { code, stdout, stderr } = await start(join(SAMPLES_FOLDER, 'topics-demo.js'), [], { TMPDIR: folder }).ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   expect(isAlive(Number(/kill -9 (\d+)$/m.exec(stdout)?.[1] ?? process.pid))).toBe(false);
@@ -71,7 +71,7 @@ it('npm start -- topics has each trip once although it kills the leader, and lea
   expect(readdirSync(folder)).toEqual([]);
 });
 
-describe('the samples on one node', () => {
+describe('the samples on one node @nightly', () => {
   let driver: MediaDriver;
 
   beforeAll(async () => {

@@ -40,7 +40,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr });
 });
 
-it('runs several services, gives the archive its own thread on request, and ends in order', async () => {
+it('runs several services, gives the archive its own thread on request, and ends in order @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
   const client = await nodes.connect();
@@ -52,7 +52,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   });
 });
 
-it('takes properties files and presets, and names sync level 0', async () => {
+it('takes properties files and presets, and names sync level 0 @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['reference.properties']);
   await ask(await nodes.connect(), 'hello');
@@ -62,7 +62,7 @@ it('takes properties files and presets, and names sync level 0', async () => {
   expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
 });
 
-it('deletes old snapshots by default, because its service takes snapshots', async () => {
+it('deletes old snapshots by default, because its service takes snapshots @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {
     'aeron.cluster.snapshot.log.length': '32',

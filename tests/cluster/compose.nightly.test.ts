@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by packaging/container, and sim/cluster-nodes/traps for a member that returns at a new
-// address.
+// In CI, packaging/container checks the files, and sim/cluster-nodes/traps has a member that returns at a new address.
 /**
  * The commands and settings of container/compose.cluster.yaml and of the Dockerfile, in network namespaces. Needs
  * Linux, root and iproute2.

@@ -72,7 +72,7 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
   expect(await driver.ended).toMatchObject({ signal: null, stdout: expect.stringContaining('Shutting down driver') });
 });
 
-it('a member whose service hangs still answers, and says that it is not healthy', async () => {
+it('a member whose service hangs still answers, and says that it is not healthy @nightly', async () => {
   const [self, health] = [await freeAddress(), await freeAddress()];
   const properties = {
     ...SMALL,

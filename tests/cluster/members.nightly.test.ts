@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by cluster/members and sim/cluster-nodes/members.
+// In CI, the same is proven by sim/cluster-nodes/members.
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';
 

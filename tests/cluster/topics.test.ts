@@ -89,7 +89,7 @@ it('refuses bad input with one clear line', async () => {
   }
 });
 
-it('a client that no member answers says that it has no key', async () => {
+it('a client that no member answers says that it has no key @nightly', async () => {
   const nobody = await freeAddress();
   await expect(connect({ peers: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
     new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
@@ -179,7 +179,7 @@ it('a trace goes from the producer into the worker', async () => {
   expect(stdout || stderr).toBe('[["request",null],["charge","process traced"],["process traced","request"]]\n');
 });
 
-it('a standby that joins and a restored backup have the messages and the consumers', async () => {
+it('a standby that joins and a restored backup have the messages and the consumers @nightly', async () => {
   const clusterTool = async (...args: string[]): Promise<void> =>
     expect(await new Child(PROGRAM, ['cluster-tool', ...args]).ended).toMatchObject({ code: 0 });
   await clusterTool(join(root, 'first', 'cluster'), 'snapshot');

@@ -144,7 +144,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
   ]);
 });
 
-it('the logs of handlers go to standard error, and a reader that leaves ends the tool', async () => {
+it('the logs of handlers go to standard error, and a reader that leaves ends the tool @nightly', async () => {
   const scratch = join(root, 'scratch');
   const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
   const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });
@@ -163,7 +163,7 @@ it('compare fails if there is nothing to compare', async () => {
   expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([1, expect.stringContaining('no calls')]);
 });
 
-it('a replay records no spans if the module of the service sets up tracing', async () => {
+it('a replay records no spans if the module of the service sets up tracing @nightly', async () => {
   const tracing = pathToFileURL(join(__dirname, 'programs', 'console-tracing.mjs'));
   const traced = moduleOf('traced', `shopWith(10);\nimport '${tracing}'`);
   expect(await tool(directory, 'compare', traced)).toEqual([0, expect.stringMatching(/^no difference: .*\n$/)]);

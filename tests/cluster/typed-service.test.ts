@@ -78,7 +78,7 @@ it('three members repair one that goes wrong, count each call once through a kil
   expect(ends.map(({ code, signal }) => code ?? signal).sort()).toEqual([0, 0, 'SIGKILL']);
 });
 
-it('by default a member and a client have short terms, which carry the longest value', async () => {
+it('by default a member and a client have short terms, which carry the longest value @nightly', async () => {
   const mirror = defineService({ version: 1 }).command('echo', v.string(), (_, text) => text);
   const [self, directory] = [await freeAddress(), join(folder, 'defaults')];
   const properties = { 'aeron.dir': join(directory, 'driver'), 'aeron.archive.low.storage.space.threshold': '1m' };
@@ -120,7 +120,7 @@ it('a single member that was killed ends its process rather than replay with a c
   expect(await start(peers, 0, 2).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
-it('a member with keys serves clients and backups with a trusted key, and no others', async () => {
+it('a member with keys serves clients and backups with a trusted key, and no others @nightly', async () => {
   const securityPeersFile = join(folder, 'peers.txt');
   const keysOf = (name: string, role: string) => {
     const securityKeyFile = join(folder, `${name}.key`);
@@ -155,7 +155,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   await member.kill();
 });
 
-it('serve tells why a member is refused, also if its service first notices the end of the media driver', async () => {
+it('serve tells why a member is refused, also if its service first notices the end of the media driver @nightly', async () => {
   const [founder, self] = [await freeAddress(), await freeAddress()];
   const member = start([founder], 0);
   await printed(member, /leads/);

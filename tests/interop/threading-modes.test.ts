@@ -29,7 +29,7 @@ const MODES: readonly [DriverKind, string][] = [
   ['reference', 'SHARED_NETWORK'],
 ];
 /** The other files run their drivers in SHARED mode. */
-const FEW_MODES = ['node DEDICATED', 'node INVOKER', 'aeronmd SHARED_NETWORK', 'reference DEDICATED'];
+const FEW_MODES = ['node DEDICATED', 'node INVOKER', 'aeronmd SHARED_NETWORK'];
 
 describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(variants(MODES, ([kind, mode]) => FEW_MODES.includes(`${kind} ${mode}`)))(

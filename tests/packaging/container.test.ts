@@ -113,9 +113,9 @@ describe.each(COMPOSE_FILES)('%s', (file) => {
   );
 });
 
-describe('an installation by the commands of the Dockerfile', () => {
-  const place = temporaryFolder();
-  const sharedMemory = mkdtempSync('/dev/shm/aeron-container-');
+describe('an installation by the commands of the Dockerfile @nightly', () => {
+  let place: string;
+  let sharedMemory: string;
   const runners: PageRunner[] = [];
   let archivePort = 0;
 
@@ -181,6 +181,8 @@ describe('an installation by the commands of the Dockerfile', () => {
   }
 
   beforeAll(async () => {
+    place = temporaryFolder();
+    sharedMemory = mkdtempSync('/dev/shm/aeron-container-');
     archivePort = await freePort();
     for (const { name } of stages) {
       build(name);

@@ -92,7 +92,8 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     });
   });
 
-  it('has types that resolve for each kind of import', () => {
+  // One script writes the declarations of all packages.
+  it(`has types that resolve for each kind of import${folder === 'client' ? '' : ' @nightly'}`, () => {
     const script = join(root, 'tests', 'packaging', 'support', 'check-types.mjs');
     const result = spawnSync(process.execPath, [script, packed.tarball], { encoding: 'utf8' });
     expect({ status: result.status, output: result.stdout + result.stderr }).toEqual({ status: 0, output: '' });

@@ -48,7 +48,7 @@ describe('a deployed program', () => {
   );
 
   it(
-    'gets its native modules and threads also from an older nft, with require, and in a bundle',
+    'gets its native modules and threads also from an older nft, with require, and in a bundle @nightly',
     () => {
       writeFile(project.path, 'client.cjs', "require('@aeron/client');");
       writeFile(project.path, 'client.mjs', "import { Aeron } from '@aeron/client';\nawait Aeron.connect();");

@@ -24,10 +24,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   // The smallest and the largest set of dependencies that users install.
-  const packages = variants(
-    PACKAGES,
-    ({ folder }) => folder === 'services' || folder === 'client' || folder === 'cluster',
-  );
+  const packages = variants(PACKAGES, ({ folder }) => folder === 'services' || folder === 'cluster');
   it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {

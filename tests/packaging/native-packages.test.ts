@@ -22,7 +22,7 @@ describe('packed packages', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it(
-    'work without mmap-io',
+    'work without mmap-io @nightly',
     () => {
       const absent = project('absent', { npmOptions: ['--ignore-scripts'] });
       rmSync(join(absent.path, 'node_modules', 'mmap-io'), { recursive: true, force: true });

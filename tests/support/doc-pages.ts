@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { type Block, readBlocks } from './markdown.ts';
 import { PageRunner } from './page-runner.ts';
 
@@ -15,6 +15,34 @@ const GUIDES = join('docs', 'guides');
 const packages = readdirSync(join(root, 'packages')).map((name) => join('packages', name, 'README.md'));
 const guides = readdirSync(join(root, GUIDES)).map((name) => join(GUIDES, name));
 const pages = ['README.md', ...guides, ...packages];
+/** These start many processes, for features that have other tests. CI only checks their syntax and their types. */
+const NIGHTLY_GUIDES = [
+  'cluster-auction',
+  'cluster-backup',
+  'cluster-callbacks',
+  'cluster-containers',
+  'cluster-inspecting',
+  'cluster-members',
+  'cluster-operating',
+  'cluster-overload',
+  'cluster-testing',
+  'cluster-topics',
+  'cluster-typed',
+  'coming-from-zeromq-or-nats',
+  'diagnostics',
+  'event-logging',
+  'fan-out',
+  'gateway',
+  'operating',
+  'production',
+  'security',
+  'thin-client',
+  'tools',
+  'topics',
+  'topics-damage',
+  'topics-operating',
+  'view',
+];
 const IN_A_FRESH_CLONE = /^npm (start|test)\b/m;
 export const LIMIT_MS = 60_000;
 
@@ -87,7 +115,9 @@ function describePage(page: string): void {
   afterAll(() => runner.close());
 
   for (const block of blocksOf(page)) {
-    it(title(block), () => runner.run(block), 2 * LIMIT_MS);
+    // The type check needs the files that a page writes.
+    const isNightly = NIGHTLY_GUIDES.includes(basename(page, '.md')) && block.fileName === undefined;
+    it(`${title(block)}${isNightly ? ' @nightly' : ''}`, () => runner.run(block), 2 * LIMIT_MS);
   }
 }
 

@@ -111,7 +111,7 @@ describe('aeron-archive', () => {
       await stopDriver(driver);
     }));
 
-  it('shuts down when a permitted client terminates the media driver', () =>
+  it('shuts down when a permitted client terminates the media driver @nightly', () =>
     onStage(async (stage) => {
       const place = newPlace(stage);
       const settings = { 'aeron.driver.termination.validator': 'allow', 'aeron.dir.delete.on.shutdown': 'true' };
@@ -122,7 +122,7 @@ describe('aeron-archive', () => {
       expect(existsSync(place.aeronDirectory)).toBe(false);
     }));
 
-  it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s', (preset) =>
+  it.each(readdirSync(join(ARCHIVE_PACKAGE, 'presets')))('starts with the preset %s @nightly', (preset) =>
     onStage(async (stage) => {
       const archive = await startArchive(stage, newPlace(stage), { args: [preset] });
       await stopDriver(archive);

@@ -160,7 +160,7 @@ describe('aeronmd', () => {
     expect(await ended).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it.each(readdirSync(PRESETS))('starts with the preset %s', async (name) => {
+  it.each(readdirSync(PRESETS))('starts with the preset %s @nightly', async (name) => {
     const directory = newDirectory();
     const { child, ended } = await startDriver(directory, '-Daeron.print.configuration=true', join(PRESETS, name));
     child.kill('SIGTERM');
@@ -225,7 +225,7 @@ describe('aeronmd', () => {
     expect(stderr).toMatch(/aeron\.mtu\.length=soon: [^()]*$/); // the message does not mention the environment
   });
 
-  it('uses a few per cent of a core while idle', async () => {
+  it('uses a few per cent of a core while idle @nightly', async () => {
     if (process.platform !== 'linux') {
       return;
     }

@@ -120,7 +120,7 @@ whereMountable(`the disk of an archive${problem === undefined ? '' : ` (skipped:
       await driver.close();
     }));
 
-  it('holds segments and terms of 1 GiB, at positions beyond 2^40', () =>
+  it('holds segments and terms of 1 GiB, at positions beyond 2^40 @nightly', () =>
     // The files are sparse, but the archive would warn of a disk that can't hold its next segment.
     onDisk(2048 * MIB, async (disk) => {
       const TERM_LENGTH = 2 ** 30;

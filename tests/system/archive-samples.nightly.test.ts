@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by system/docs-archive, and interop/archive/merge, replication and security, for the
+// In CI, the same is proven by system/docs-archive, and interop/archive/merge and replication, for the
 // features that they show.
 /** Runs the samples of the archive as users do: each in its own process, with one media driver and one archive. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

@@ -44,7 +44,7 @@ describeOnLinux('a directory that is removed', () => {
     });
   });
 
-  it.each(['archive', 'cluster'])('ends a member with an error: %s', async (name) => {
+  it.each(['archive', 'cluster'])('ends a member with an error: %s @nightly', async (name) => {
     await onStage(async (stage) => {
       const folder = stage.newFolder();
       const program = await started(stage, 'serve', folder);
@@ -100,7 +100,7 @@ describe('in a container', () => {
     },
   );
 
-  itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB', () =>
+  itWithMounts('an embedded driver survives restarts by node --watch in 64 MiB @nightly', () =>
     onStage((stage) => expectToSurviveRestarts(stage, 4)),
   );
 });
@@ -131,7 +131,7 @@ describe('options of Node', () => {
     },
   );
 
-  it('--inspect lets aeron.debug.timeout replace the timeouts', async () => {
+  it('--inspect lets aeron.debug.timeout replace the timeouts @nightly', async () => {
     await onStage(async (stage) => {
       useShippedTimeouts();
       const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
@@ -153,7 +153,7 @@ const hasInterfaces =
   ['auto', 'IPv6'],
   ['dgram', 'IPv4'],
   ['dgram', 'IPv6'],
-])('multicast comes back when its interface is made anew: %s, %s', (transport, family) =>
+])('multicast comes back when its interface is made anew: %s, %s @nightly', (transport, family) =>
   onStage(async (stage) => {
     const args = [stage.newDirectory(), transport, family];
     const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });

@@ -135,7 +135,7 @@ describe('the log of a driver', () => {
     },
   );
 
-  it('is configured by the properties files of aeronmd', async () => {
+  it('is configured by the properties files of aeronmd @nightly', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
       const path = join(stage.newFolder(), 'events.log');
@@ -209,7 +209,7 @@ describe('the log of a driver', () => {
     });
   });
 
-  it('rolls its files, and can be JSON or classic text', async () => {
+  it('rolls its files, and can be JSON or classic text @nightly', async () => {
     await onStage(async (stage) => {
       for (const [style, pattern] of [
         ['json', /^\{"time":"\d{4}-[^"]+Z","timeNs":\d+,/],
@@ -238,7 +238,7 @@ describe('the log of a driver', () => {
     });
   });
 
-  it('reports events that were lost because the ring was full', async () => {
+  it('reports events that were lost because the ring was full @nightly', async () => {
     await onStage(async (stage) => {
       const flood = `
         import { driverEvents, installEventLog } from '@aeron/agent';
@@ -285,7 +285,7 @@ describe('a program with an embedded driver', () => {
     },
   );
 
-  it('can use its own reader module, and reports a missing one', async () => {
+  it('can use its own reader module, and reports a missing one @nightly', async () => {
     await onStage(async (stage) => {
       const program = join(PROGRAMS, 'events-embedded.cjs');
       const file = join(stage.newFolder(), 'own.log');

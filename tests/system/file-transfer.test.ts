@@ -112,7 +112,7 @@ describe('npm start', () => {
     expect(await transfer('--help').ended).toMatchObject({ code: 2, stderr: expect.stringMatching(/^usage: /) });
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('leaves no files or processes behind after %s', async (signal) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('leaves no files or processes behind after %s @nightly', async (signal) => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     child.signal(signal);
@@ -120,7 +120,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  it('exits when its output pipe is closed', async () => {
+  it('exits when its output pipe is closed @nightly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('sending'), 'it is under way');
     child.process.stdout?.destroy();
@@ -128,7 +128,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  onlyWithProc('fails when the receiver dies', async () => {
+  onlyWithProc('fails when the receiver dies @nightly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     for (const pid of receiversOf(directoryOf(child))) {
@@ -141,7 +141,7 @@ describe('npm start', () => {
     await expectNothingLeft(child);
   });
 
-  onlyWithProc('ends its receiver when it is killed', async () => {
+  onlyWithProc('ends its receiver when it is killed @nightly', async () => {
     const child = transfer(longFile());
     await until(() => child.stdout.includes('MiB/s'), 'it is under way');
     const directory = directoryOf(child);

@@ -43,7 +43,7 @@ describe('over UDP', () => {
     expect(subscriber.output).toMatch(/Available image on aeron:udp\?endpoint=localhost:\d+ .* from 127\.0\.0\.1:\d+/);
   });
 
-  it('streaming publishers send to the rate subscriber', async () => {
+  it('streaming publishers send to the rate subscriber @nightly', async () => {
     const ends = ['-c', await endpoint(), '-s', '3002'];
     const subscriber = startFar('rate-subscriber', ...ends);
     for (const [index, name] of ['streaming-publisher', 'streaming-exclusive-publisher'].entries()) {
@@ -54,7 +54,7 @@ describe('over UDP', () => {
     expect(await subscriber.interrupt()).toBe(0);
   });
 
-  it('ping and pong measure round trips', async () => {
+  it('ping and pong measure round trips @nightly', async () => {
     const ends = ['-c', await endpoint(), '-C', await endpoint(), '-s', '3003', '-S', '3004'];
     const pong = startFar('pong', ...ends);
     const ping = startNear('ping', ...ends, '-m', '200', '-w', '50');
@@ -65,7 +65,7 @@ describe('over UDP', () => {
 });
 
 describe('multi-destination subscriber', () => {
-  it('prints messages from all of its destinations', async () => {
+  it('prints messages from all of its destinations @nightly', async () => {
     const [one, other] = [await endpoint(), await endpoint()];
     const subscriber = startFar('basic-mds-subscriber', '-s', '3005', '-c', one, other);
     await subscriber.untilPrinted(/Subscription channel status 1/);

@@ -68,7 +68,7 @@ describe.each(['streaming-publisher', 'streaming-exclusive-publisher'])('%s', (n
 });
 
 describe('ping and pong', () => {
-  it('measure round trips', async () => {
+  it('measure round trips @nightly', async () => {
     const pong = start('pong', '-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005');
     const ends = ['-c', 'aeron:ipc', '-C', 'aeron:ipc', '-s', '2004', '-S', '2005'];
     const ping = start('ping', ...ends, '-m', '500', '-w', '100', '-e');
@@ -86,21 +86,21 @@ describe('embedded samples', () => {
     ['embedded-ipc-throughput', []],
     ['embedded-ipc-throughput', ['-e']],
     ['embedded-buffer-claim-ipc-throughput', []],
-  ])('%s %j receives every message', async (name, more) => {
+  ])('%s %j receives every message @nightly', async (name, more) => {
     const sample = new Sample(name, ['-m', '20000', ...more]);
     expect(await sample.ended).toBe(0);
     expect(sample.output).toMatch(/Total: .* totals 20000 messages/);
     expect(sample.output).toContain('Publisher back pressure ratio: ');
   });
 
-  it('embedded-ipc-throughput runs until it is interrupted', async () => {
+  it('embedded-ipc-throughput runs until it is interrupted @nightly', async () => {
     const sample = new Sample('embedded-ipc-throughput', []);
     await sample.untilPrinted(/msgs\/sec/);
     expect(await sample.interrupt()).toBe(0);
     expect(sample.output).toMatch(/Total: .* totals \d+ messages/);
   });
 
-  it('embedded-ping-pong measures round trips', async () => {
+  it('embedded-ping-pong measures round trips @nightly', async () => {
     const sample = new Sample('embedded-ping-pong', ['-m', '200', '-w', '100']);
     expect(await sample.ended).toBe(0);
     expect(sample.output).toMatch(/Total count +=\s+200\]/);
@@ -112,7 +112,7 @@ describe('every sample', () => {
     .filter((name) => /^(?!chunk-|file-transfer|fleet-page|archive-security|[a-z]+-service\.).*\.js$/.test(name))
     .map((name) => name.slice(0, -3));
 
-  it.each(variants(names, (_, index) => index % 4 === 0))('%s prints its help', async (name) => {
+  it.each(variants(names, (_, index) => index === 0))('%s prints its help', async (name) => {
     const sample = new Sample(name, ['-h']);
     expect(await sample.ended).toBe(0);
     expect(sample.output).toContain(`Usage: ${name} [options]`);

@@ -138,7 +138,7 @@ it('aeron-key makes no key without a role', async () => {
   expect(await aeronKey('new', 'backup.key', '--role', 'replica')).toMatch(/^added replica \w+ backup/);
 });
 
-it('aeron-key gives two keys one name on request, and loses no change of concurrent calls', async () => {
+it('aeron-key gives two keys one name on request, and loses no change of concurrent calls @nightly', async () => {
   const list = async () =>
     (await aeronKey('list'))
       .trim()
@@ -172,7 +172,7 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
 );
 
 (process.platform === 'linux' ? it : it.skip)(
-  'keys work behind a port that is published on the loopback, as that of a container is',
+  'keys work behind a port that is published on the loopback, as that of a container is @nightly',
   async () => {
     await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1', ...MEMBER);
     const [outside, inside] = [await freePort(), await freePort()];

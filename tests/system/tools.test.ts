@@ -91,7 +91,7 @@ async function output(tool: string, ...args: string[]): Promise<string> {
 const json = async (tool: string, ...args: string[]) => JSON.parse(await output(tool, '--json', ...args));
 
 describe('a tool', () => {
-  it.each(TOOLS)('%s prints its help', async (tool) => {
+  it.each(TOOLS)('%s prints its help @nightly', async (tool) => {
     const [help, refused] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
     expect(help).toMatch(new RegExp(`^Usage: ${tool} [\\s\\S]*--json`));
     const stderr = `${tool}: unknown option '--nonsense'\n--help shows what is expected.\n`;
@@ -107,18 +107,18 @@ describe('a tool', () => {
       ['aeron-stat', '-u', 'soon'],
       'CONFIGURATION: invalid setting: --update=soon: expected a duration such as 500ms or 7d (ns, us, ms, s, m, h, d), or a number of ms',
     ],
-  ])('reports the error in %j', async ([tool = '', ...args], problem) => {
+  ])('reports the error in %j @nightly', async ([tool = '', ...args], problem) => {
     const stderr = `${tool}: ${problem}\n--help shows what is expected.\n`;
     expect(await run(tool, ...args)).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
-  it("accepts the reference's options for help, and prints its version", async () => {
+  it("accepts the reference's options for help, and prints its version @nightly", async () => {
     const [help, ...others] = await Promise.all(['--help', '-h', '-help', '-?'].map((o) => output('driver-tool', o)));
     expect(others).toEqual([help, help, help]);
     expect(await output('driver-tool', '-v')).toMatch(/^driver-tool <\d+\.\d+\.\d+> git \w+\n$/);
   });
 
-  it('finds the directory by option, property or environment, in this order', async () => {
+  it('finds the directory by option, property or environment, in this order @nightly', async () => {
     const { pid } = driver;
     const other = { AERON_DIR: join(parent, 'none') };
     for (const args of [['-d', directory], [`-Daeron.dir=${directory}`], ['-Daeron.dir=/none', '-d', directory]]) {
@@ -165,14 +165,14 @@ describe('a tool', () => {
     });
   });
 
-  it('prints times in the time zone of the user', async () => {
+  it('prints times in the time zone of the user @nightly', async () => {
     const { stdout } = await start('error-stat', [], { TZ: 'Asia/Kolkata' }).ended;
     expect(stdout).toMatch(/from \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}\+0530 to /);
     const text = (await start('driver-tool', [], { TZ: 'America/St_Johns' }).ended).stdout;
     expect(text).not.toBe((await start('driver-tool', [], { TZ: 'Asia/Kolkata' }).ended).stdout);
   });
 
-  it('prints what its guide shows', async () => {
+  it('prints what its guide shows @nightly', async () => {
     const folder = join(parent, 'bin');
     mkdirSync(folder);
     for (const tool of TOOLS) {
@@ -247,7 +247,7 @@ describe('aeron-stat', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('repeats its output as plain text in a pipe, until %s', async (signal, status) => {
+  ] as const)('repeats its output as plain text in a pipe, until %s @nightly', async (signal, status) => {
     const stat = start('aeron-stat', ['-u', '50', 'type=^1$']);
     await until(() => stat.stdout.split('--\n').length > 3, 'three looks');
     stat.signal(signal);
@@ -257,14 +257,14 @@ describe('aeron-stat', () => {
     expect(stdout.endsWith('--\n')).toBe(true);
   });
 
-  it('exits when its output pipe is closed', async () => {
+  it('exits when its output pipe is closed @nightly', async () => {
     const stat = start('aeron-stat', ['-u', '20']);
     await until(() => stat.stdout !== '', 'the first look');
     stat.process.stdout?.destroy();
     expect(await stat.ended).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('waits for a driver that is starting, and follows its successor', async () => {
+  it('waits for a driver that is starting, and follows its successor @nightly', async () => {
     const late = join(parent, 'aeron-late');
     const stat = start('aeron-stat', ['-u', '50', '-t', '30000', '-d', late, 'type=^0$', 'identity=^0$']);
     const startDriver = async () => {
@@ -338,7 +338,7 @@ onTerminal('aeron-stat on a terminal', () => {
     });
   });
 
-  it('prints plain text if the terminal has no size', async () => {
+  it('prints plain text if the terminal has no size @nightly', async () => {
     await onScreen(async ({ shown, signal }) => {
       await until(() => shown().split('Aeron Stat').length > 2, 'the second look');
       expect(shown()).toContain('Bytes sent');
@@ -351,7 +351,7 @@ onTerminal('aeron-stat on a terminal', () => {
     ['Ctrl-C', ({ press }) => press('\u0003'), 0],
     ['SIGINT', ({ signal }) => signal('SIGINT'), 130],
     ['SIGTERM', ({ signal }) => signal('SIGTERM'), 143],
-  ])('restores the terminal after %s', async (_name, end, expected) => {
+  ])('restores the terminal after %s @nightly', async (_name, end, expected) => {
     const { status, screen } = await onScreen(async (look) => {
       await until(() => look.shown().includes('1-8 of '), 'the first page');
       end(look);

@@ -72,7 +72,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   });
 
   it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
-    'disconnect when the link is down on the %s side, and reconnect when it is up',
+    'disconnect when the link is down on the %s side, and reconnect when it is up @nightly',
     async (side) => {
       await open({ ...SHORT_TIMEOUTS.sender, ...SHORT_TIMEOUTS.receiver });
       const streams = await openStreams();
@@ -95,7 +95,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     },
   );
 
-  it('report unreachable channels and destinations, and go on', async () => {
+  it('report unreachable channels and destinations, and go on @nightly', async () => {
     await open();
     const { near, far } = scene;
     const aeron = await Aeron.connect({ aeronDirectoryName: near.directory });
@@ -125,7 +125,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
 
-  it('deliver all data over a slow link whose queue drops datagrams', async () => {
+  it('deliver all data over a slow link whose queue drops datagrams @nightly', async () => {
     await open();
     namespaces.setQueue('near', 'tbf', 'rate', '40mbit', 'burst', '2kb', 'limit', '3kb');
     const channel = `${(await channels())[0]}|term-length=1m`;

@@ -13,6 +13,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /** See tests/support/variants.ts. */
 const ALL_VARIANTS = 'env AERON_TEST_ALL_VARIANTS=true';
 const SLOW_TESTS = 'npm test -- --tier=slow --selectProjects';
+const INSTALL_CHROMIUM = 'node tools/ci/install-chromium.mjs';
 /** Machines differ by a factor of three, so a step is stopped only after three times what it may take. */
 const SLOW_MACHINE_FACTOR = 3;
 /** The longest step of the nightly run, apart from `hour`. Divide one that grows beyond this. */
@@ -31,25 +32,23 @@ const CI_STEPS = [
 
   background('api', 'npm run api -- --check'),
   background('docs', 'npm run docs'),
-  background('sim-tests', `${SLOW_TESTS} sim`),
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,storage,topics,udp-secure --seeds 10 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,gateways,rights,storage,topics,udp-secure --seeds 4',
   ),
-  background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
-  background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
-  background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 9'),
-  background('simulated-gateways', 'npm run sim -- --scenario gateways --seeds 1'),
-  background('simulated-storage', 'npm run sim -- --scenario storage --first 17 --seeds 3'),
+  background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8'),
+  background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 3'),
+  // This comes last, because it can use both cores when the other queue has ended.
+  background('sim-tests', `${SLOW_TESTS} sim`),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
   step('cluster', `${SLOW_TESTS} cluster`, 7),
   step('interop', 'npm run test:interop -- --tier=slow --maxWorkers=3', 15),
   step('packaging', `${SLOW_TESTS} packaging`, 5),
-  step('chromium', 'node tools/ci/install-chromium.mjs', 4),
+  step('chromium', INSTALL_CHROMIUM, 4),
   step('browser', `${SLOW_TESTS} browser`, 4),
   // Shows that the benchmarks still run, with one workload for each part.
   step('bench', 'npm run bench -- --quick --ours --only ipc.ping.32.p50,udp.rate.1344.1408,archive.288.record', 2),
@@ -57,11 +56,14 @@ const CI_STEPS = [
 
 /** The long runs, and all tests in all variants: `npm run nightly`. */
 const NIGHTLY_STEPS = [
-  ['all-unit-and-sim', `${ALL_VARIANTS} npm test -- --selectProjects unit sim`],
+  ['all-unit', `${ALL_VARIANTS} npm test -- --selectProjects unit`],
+  ...inParts(3, 'all-sim', `${ALL_VARIANTS} npm test -- --selectProjects sim`),
   ['allocation', 'npm test -- --selectProjects allocation'],
   ...inParts(2, 'all-system', `${ALL_VARIANTS} npm test -- --selectProjects system`),
   ['cluster', `${ALL_VARIANTS} npm test -- --selectProjects cluster`],
   ['packaging', `${ALL_VARIANTS} npm test -- --selectProjects packaging`],
+  // One step does both, because two could be in different shards.
+  ['browser', ['sh', '-c', `${INSTALL_CHROMIUM} && ${ALL_VARIANTS} npm test -- --selectProjects browser`]],
   ['readme', 'npm test -- --selectProjects readme'],
   ...inParts(3, 'interop', `${ALL_VARIANTS} npm run test:interop -- --all-versions`),
   ...inParts(2, 'interop-1.47', `${ALL_VARIANTS} AERON_REFERENCE_VERSION=1.47.4 npm run test:interop --`),
@@ -110,7 +112,8 @@ const NIGHTLY_STEPS = [
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 
 function step(name, command, minutes) {
-  return { name, command: command.split(' '), limitMs: SLOW_MACHINE_FACTOR * minutes * 60_000 };
+  const words = Array.isArray(command) ? command : command.split(' ');
+  return { name, command: words, limitMs: SLOW_MACHINE_FACTOR * minutes * 60_000 };
 }
 
 /** Such a step may have to wait for all the others. */

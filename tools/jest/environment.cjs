@@ -26,6 +26,12 @@ class SharedEnvironment {
     return globalThis;
   }
 
+  handleTestEvent({ name }, { rootDescribeBlock }) {
+    if (name === 'run_start' && ['quick', 'slow'].includes(this.#before.variables['AERON_TEST_TIER'])) {
+      removeNightlyTests(rootDescribeBlock);
+    }
+  }
+
   async setup() {
     // The realm exists already.
   }
@@ -41,6 +47,14 @@ class SharedEnvironment {
     }
     Object.assign(process.env, variables);
   }
+}
+
+/** They are removed and not skipped, so that a skipped test still means that the machine lacks something. */
+function removeNightlyTests(block) {
+  block.children = block.children.filter(
+    (child) => !child.name.endsWith(' @nightly') && (child.type === 'test' || removeNightlyTests(child).length > 0),
+  );
+  return block.children;
 }
 
 /** Jest calls this with `new`. It measures coverage only in its own sandbox. */

@@ -29,8 +29,13 @@ describe('the tier of a test file', () => {
   it('must exist', () => expect(() => filter([], 'weekly')).toThrow('tier=weekly'));
 });
 
-it('test files share the modules of packages, but no helpers, spies, variables or failures', () => {
-  const test = `
+it.each([
+  ['slow', '1 failed, 3 passed, 4 total'],
+  [undefined, '1 failed, 7 passed, 8 total'],
+])(
+  'test files share the modules of packages, but no helpers, spies, variables or failures: tier=%s',
+  (tier, summary) => {
+    const test = `
     import { Shared } from '../packages/a/shared.ts';
     import { helper } from './helper.ts';
     it('starts clean', () => {
@@ -38,33 +43,37 @@ it('test files share the modules of packages, but no helpers, spies, variables o
       jest.spyOn(Shared.prototype, 'answer').mockReturnValue(0);
       process.env.LEFT_BEHIND = 'true';
     });
-    it('is the first user of the package', () => expect(Shared.useCount++).toBe(0));`;
-  const files = {
-    'package.json': '{}',
-    'packages/a/shared.ts': 'export class Shared { static useCount = 0; answer() { return 42; } }',
-    'tests/helper.ts': 'export const helper = { useCount: 0 };',
-    'tests/one.test.ts': test,
-    'tests/two.test.ts': test,
-  };
-  const rootDir = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-jest-')));
-  try {
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(rootDir, name)), { recursive: true });
-      writeFileSync(join(rootDir, name), text);
+    it('is the first user of the package', () => expect(Shared.useCount++).toBe(0));
+    it('is dear @nightly', () => {});
+    describe('all of these @nightly', () => { it('are dear', () => {}); });`;
+    const files = {
+      'package.json': '{}',
+      'packages/a/shared.ts': 'export class Shared { static useCount = 0; answer() { return 42; } }',
+      'tests/helper.ts': 'export const helper = { useCount: 0 };',
+      'tests/one.test.ts': test,
+      'tests/two.test.ts': test,
+    };
+    const rootDir = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-jest-')));
+    try {
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(dirname(join(rootDir, name)), { recursive: true });
+        writeFileSync(join(rootDir, name), text);
+      }
+      const config = JSON.stringify({
+        rootDir,
+        cacheDirectory: join(rootDir, '.cache'),
+        testEnvironment: join(__dirname, 'environment.cjs'),
+        runtime: join(__dirname, 'runtime.cjs'),
+        transform: { '\\.ts$': [load.resolve('@swc/jest'), { jsc: { parser: { syntax: 'typescript' } } }] },
+      });
+      const jestProgram = join(root, 'node_modules', 'jest', 'bin', 'jest.js');
+      const env = { ...process.env, FORCE_COLOR: '0', AERON_TEST_TIER: tier };
+      const options = { cwd: rootDir, encoding: 'utf8', env } as const;
+      const { stderr } = spawnSync(process.execPath, [jestProgram, '--runInBand', '--config', config], options);
+      expect(stderr).toContain(summary);
+      expect(stderr).toMatch(/● is the first user of the package[\s\S]*\.test\.ts:9:/);
+    } finally {
+      rmSync(rootDir, { recursive: true, force: true });
     }
-    const config = JSON.stringify({
-      rootDir,
-      cacheDirectory: join(rootDir, '.cache'),
-      testEnvironment: join(__dirname, 'environment.cjs'),
-      runtime: join(__dirname, 'runtime.cjs'),
-      transform: { '\\.ts$': [load.resolve('@swc/jest'), { jsc: { parser: { syntax: 'typescript' } } }] },
-    });
-    const jestProgram = join(root, 'node_modules', 'jest', 'bin', 'jest.js');
-    const options = { cwd: rootDir, encoding: 'utf8', env: { ...process.env, FORCE_COLOR: '0' } } as const;
-    const { stderr } = spawnSync(process.execPath, [jestProgram, '--runInBand', '--config', config], options);
-    expect(stderr).toContain('1 failed, 3 passed, 4 total');
-    expect(stderr).toMatch(/● is the first user of the package[\s\S]*\.test\.ts:9:/);
-  } finally {
-    rmSync(rootDir, { recursive: true, force: true });
-  }
-});
+  },
+);

@@ -3,8 +3,10 @@
  * When a test file runs (ADR 153). Its suffix says so, as in `replay.slow.test.ts`. Without one, its folder does.
  *
  *     quick      `npm test`, CI and the nightly run
- *     slow       CI and, except for the browser tests, the nightly run
+ *     slow       CI and the nightly run
  *     nightly    only the nightly run
+ *
+ * The tiers quick and slow also leave out each test whose title ends with `@nightly`: see environment.cjs.
  */
 const { join, relative, sep } = require('node:path');
 

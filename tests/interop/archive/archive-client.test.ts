@@ -100,7 +100,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
     expect(await archive.listRecordingSubscriptions(0, 10, '')).toEqual([]);
   });
 
-  it('connects again when the archive is back', async () => {
+  it('connects again when the archive is back @nightly', async () => {
     const before = await setting.archive('reference');
     const { aeronDirectory, archiveDirectory } = before;
     const archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });

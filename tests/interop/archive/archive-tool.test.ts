@@ -106,7 +106,7 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
     expect([own, theirs.status]).toEqual([{ ...theirs, status: 1 }, REFERENCE_FAILURE]);
   });
 
-  it('refuses the same: an unknown command', async () => {
+  it('refuses the same: an unknown command @nightly', async () => {
     const own = await outcomeOf(nodeTool, intact, ['no-such-command']);
     const theirs = await outcomeOf(referenceToolAlone, intact, ['no-such-command']);
     expect([own.status, theirs.status, own.files]).toEqual([2, REFERENCE_FAILURE, theirs.files]);
@@ -119,13 +119,13 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
     [[`checksum ${CRC32}`]],
     [[`checksum ${CRC32C} -a`]],
     [[`checksum ${CRC32C} ${LONG_ID} -a`]],
-  ])('leaves the same files: %j', async (commands) => {
+  ])('leaves the same files: %j @nightly', async (commands) => {
     const own = await outcomeOf(nodeTool, intact, commands);
     const theirs = await outcomeOf(referenceTool, intact, commands);
     expect([own.status, own.files]).toEqual([theirs.status, theirs.files]);
   });
 
-  it('converts an old directory in the same way', async () => {
+  it('converts an old directory in the same way @nightly', async () => {
     const old = copyOf(intact);
     const catalog = join(old, 'archive.catalog');
     writeFileSync(catalog, oldCatalog(readFileSync(catalog)));

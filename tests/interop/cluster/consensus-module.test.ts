@@ -52,7 +52,7 @@ it.each<[string, NodeKind[]]>([
 );
 
 it(
-  'a service keeps its files under a module of the reference, and the reference loads a snapshot that names them',
+  'a service keeps its files under a module of the reference, and the reference loads a snapshot that names them @nightly',
   async () => {
     const kinds = ['reference module, our service', 'ours', 'reference'] as const;
     await using nodes = await startMixedNodes([kinds[0]], { service: join(__dirname, 'programs/journal-service.mjs') });

@@ -92,6 +92,7 @@ export interface Packed {
 }
 
 interface NpmPackOutput {
+  readonly name: string;
   readonly filename: string;
   readonly unpackedSize: number;
   readonly files: readonly { readonly path: string }[];
@@ -101,7 +102,10 @@ interface NpmPackOutput {
 export function packAll(): void {
   rmSync(TARBALLS, { recursive: true, force: true });
   mkdirSync(TARBALLS, { recursive: true });
-  writeFileSync(INDEX, JSON.stringify(PACKAGES.map(({ folder }) => pack(folder, TARBALLS))));
+  const workspaces = PACKAGES.map(({ manifest }) => `--workspace=${manifest.name}`);
+  const args = ['pack', '--json', '--pack-destination', TARBALLS, ...workspaces, ...NPM_QUIET];
+  const outputs = JSON.parse(execFileSync('npm', args, { cwd: root, encoding: 'utf8' })) as NpmPackOutput[];
+  writeFileSync(INDEX, JSON.stringify(PACKAGES.map((each) => packedOf(each, outputs))));
 }
 
 /** What `packAll` has made. */
@@ -109,18 +113,14 @@ export function packedPackages(): Packed[] {
   return JSON.parse(readFileSync(INDEX, 'utf8')) as Packed[];
 }
 
-function pack(folder: string, target: string): Packed {
-  const output = execFileSync('npm', ['pack', '--json', '--pack-destination', target, ...NPM_QUIET], {
-    cwd: join(root, 'packages', folder),
-    encoding: 'utf8',
-  });
-  const [packed] = JSON.parse(output) as NpmPackOutput[];
+function packedOf({ folder, manifest }: PublishedPackage, outputs: readonly NpmPackOutput[]): Packed {
+  const packed = outputs.find(({ name }) => name === manifest.name);
   if (packed === undefined) {
     throw new Error(`npm pack reported no tarball: package=${folder}`);
   }
   const { filename, unpackedSize, files } = packed;
   const paths = files.map(({ path }) => path);
-  return { folder, tarball: join(target, filename), files: paths, unpackedLength: unpackedSize };
+  return { folder, tarball: join(TARBALLS, filename), files: paths, unpackedLength: unpackedSize };
 }
 
 export function temporaryFolder(): string {

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { variants } from '../../support/variants.ts';
 import { CASES, tryAdvice } from './troubles.ts';
 
-it.each(CASES.filter(({ size }) => size === 1))('a single server works after $name and $step', tryAdvice);
+const cases = CASES.filter(({ size }) => size === 1);
+const few = variants(cases, ({ name }) => name === 'NO_LOG' || name === 'RECORD_LOST');
+
+it.each(few)('a single server works after $name and $step', tryAdvice);

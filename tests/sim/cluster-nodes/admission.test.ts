@@ -69,7 +69,7 @@ function run(
 }
 
 it.each(['request', 'query'] as const)(
-  'answers a light call beside a batch of kind %s, which outlasts all timeouts',
+  'answers a light call beside a batch of kind %s, which outlasts all timeouts @nightly',
   (way) =>
     run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, light, connect) => {
       const heavy = await connect();
@@ -87,7 +87,7 @@ it.each(['request', 'query'] as const)(
     }),
 );
 
-it('lets a timeout that the caller has chosen end a call that waits', () =>
+it('lets a timeout that the caller has chosen end a call that waits @nightly', () =>
   run({}, async (_cluster, _light, connect) => {
     const heavy = await connect();
     const batch = new Batch(100, () => heavy.request(`${++nextId} 20 0 `, nextId, { timeoutMs: 500 }));
@@ -112,7 +112,7 @@ it('shares the time equally between keys, whatever their calls cost and however 
     await expectLightCalls(cluster, () => call(sibling, 0), 500);
   }));
 
-it('answers a light call when the calls of another caller turn from cheap to costly', () =>
+it('answers a light call when the calls of another caller turn from cheap to costly @nightly', () =>
   run({}, async (cluster, light, connect) => {
     const heavy = await connect();
     await new Batch(1000, () => call(heavy, 0)).ended;
@@ -123,7 +123,7 @@ it('answers a light call when the calls of another caller turn from cheap to cos
     await expectLightCalls(cluster, light);
   }));
 
-it('answers a light call beside a caller that keeps opening sessions, and beside long messages', () =>
+it('answers a light call beside a caller that keeps opening sessions, and beside long messages @nightly', () =>
   run({}, async (cluster, light, connect) => {
     const attack = async (): Promise<void> => {
       for (let i = 0; i < 8; i++) {
@@ -135,7 +135,7 @@ it('answers a light call beside a caller that keeps opening sessions, and beside
     await Promise.all([attack(), expectLightCalls(cluster, light, 2500)]);
   }));
 
-it('keeps the sessions that share a publication with one that is held back', () =>
+it('keeps the sessions that share a publication with one that is held back @nightly', () =>
   run({ properties: { 'aeron.cluster.session.timeout': '2s' } }, async (cluster, _light, connect) => {
     const [heavy, idle] = [await connect({ isIngressExclusive: false }), await connect({ isIngressExclusive: false })];
     await new Batch(200, () => call(heavy, 20)).ended;
@@ -158,7 +158,7 @@ it('handles what a held-back client has delivered before it closes, and then end
 it.each<[string, number, (cluster: Stage) => void]>([
   ['whose key is revoked', 5000, revokeHeavy],
   ['whose machine has died', 12_000, ({ world }) => world.host('heavy').losePower('kept')],
-])('drops the waiting work of a caller %s', (_, limitMs, end) =>
+])('drops the waiting work of a caller %s @nightly', (_, limitMs, end) =>
   run({}, async (cluster, _light, connect) => {
     const heavy = await connect();
     new Batch(1000, () => call(heavy, 100));
@@ -171,7 +171,7 @@ it.each<[string, number, (cluster: Stage) => void]>([
   }),
 );
 
-it('goes on after a change of the leader during an overload, and fails no query that had to wait for long', () =>
+it('goes on after a change of the leader during an overload, and fails no query that had to wait for long @nightly', () =>
   run(
     {
       nodes: 3,
@@ -189,7 +189,7 @@ it('goes on after a change of the leader during an overload, and fails no query 
     },
   ));
 
-it('keeps a lone caller busy over a long distance', () =>
+it('keeps a lone caller busy over a long distance @nightly', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
     const heavy = await connect();
     cluster.delay(75);
@@ -215,7 +215,7 @@ it.each([30, 7000])(
     }),
 );
 
-it('bounds the memory for all sessions of a caller that reads no answers', () =>
+it('bounds the memory for all sessions of a caller that reads no answers @nightly', () =>
   run({ properties: { 'aeron.cluster.service.egress.queue.length': '200k' } }, async (cluster, light, connect) => {
     // All answers of one session fit its own limit, so only that of the caller can close it.
     const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
@@ -233,7 +233,7 @@ it('bounds the memory for all sessions of a caller that reads no answers', () =>
     expect(Math.max(...(lengths ?? []))).toBeLessThan(200 * 1024);
   }));
 
-it('is not ready, and says why, while its service is far behind', () =>
+it('is not ready, and says why, while its service is far behind @nightly', () =>
   run({ nodes: 3 }, async (cluster, _light, connect) => {
     const follower = cluster.nodes.find((node) => node !== cluster.leader) as Stage['nodes'][number];
     const heavy = await connect();

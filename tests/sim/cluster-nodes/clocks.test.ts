@@ -69,7 +69,7 @@ it('follows a quorum forward, runs on when all clocks go back, and ends no sessi
     expect(leader.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);
   }));
 
-it('makes up for a downtime at once, although one member is missing and another has lost its clock', () =>
+it('makes up for a downtime at once, although one member is missing and another has lost its clock @nightly', () =>
   play(3, async (cluster, error) => {
     const [first, second] = cluster.nodes as [SimulatedNode, SimulatedNode];
     await error();
@@ -83,7 +83,7 @@ it('makes up for a downtime at once, although one member is missing and another 
     expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
   }));
 
-it('a single member follows a step only when it has lasted for a minute', () =>
+it('a single member follows a step only when it has lasted for a minute @nightly', () =>
   play(1, async (cluster, error) => {
     const leader = await cluster.awaitLeader();
     leader.stepClock(DAY_MS);

@@ -117,7 +117,7 @@ it('a rolling upgrade to other rules keeps a confirmed result, because the first
   });
 });
 
-it('all members go on if no majority agrees', () =>
+it('all members go on if no majority agrees @nightly', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();
@@ -129,7 +129,7 @@ it('all members go on if no majority agrees', () =>
     expect(cluster.nodes.map((node) => reports(node) !== '' && sumOf(node).total)).toEqual([5, 6, 7]);
   }));
 
-it('correct services raise no alarm through faults, also if they answer only as leader, or name their member', () => {
+it('correct services raise no alarm through faults, also if they answer only as leader, or name their member @nightly', () => {
   const answering = (answerOf: (cluster: Cluster) => string[]) => (): Sum => ({
     ...createSum(),
     onSessionMessage(session) {

@@ -80,7 +80,7 @@ it.each<[string, Damage]>([
   }),
 );
 
-it('a commit takes one sync on each member, and the other syncs go by time', () =>
+it('a commit takes one sync on each member, and the other syncs go by time @nightly', () =>
   run(async (cluster) => {
     const client = await cluster.connect();
     await cluster.advance(2000);
@@ -197,7 +197,7 @@ it.each<[string, readonly string[]]>([
   }),
 );
 
-it('a member that has copied snapshots copies the rest of their term, and not the log before them', () =>
+it('a member that has copied snapshots copies the rest of their term, and not the log before them @nightly', () =>
   run(async (cluster, [leader, node]) => {
     const client = await cluster.connect();
     await client.request('before', () => true);
@@ -212,7 +212,7 @@ it('a member that has copied snapshots copies the rest of their term, and not th
     expect([content.includes('before'), content.includes('after')]).toEqual([false, true]);
   }));
 
-it('a member gets over an unreadable sector in each of its files', () =>
+it('a member gets over an unreadable sector in each of its files @nightly', () =>
   run(async (cluster, [, node]) => {
     const answered = await count(await cluster.connect());
     await cluster.snapshot();
@@ -226,7 +226,7 @@ it('a member gets over an unreadable sector in each of its files', () =>
     }
   }));
 
-it('a member gets over an unreadable catalog before it has any recording', () =>
+it('a member gets over an unreadable catalog before it has any recording @nightly', () =>
   run(async (cluster, [, node]) => {
     const answered = await count(await cluster.connect());
     node.wipeDisk();

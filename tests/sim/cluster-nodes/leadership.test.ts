@@ -4,6 +4,7 @@ import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { parseClusterMembers } from '@aeron/cluster/config/cluster-members';
 import { ELECTION_STATES, MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
 
 interface Scene {
@@ -44,7 +45,7 @@ describe('a dead leader', () => {
       expect(errors).toContainEqual(expect.objectContaining({ code: 'CLUSTER_ELECTION' }));
     }));
 
-  it('is awaited for as long as an explicit timeout says', () =>
+  it('is awaited for as long as an explicit timeout says @nightly', () =>
     play(
       async (scene) => {
         scene.leader.kill();
@@ -54,7 +55,7 @@ describe('a dead leader', () => {
     ));
 });
 
-it('a majority that restarts does not wait a minute for the rest', () =>
+it('a majority that restarts does not wait a minute for the rest @nightly', () =>
   play(async ({ cluster, follower, leader }) => {
     const startMs = cluster.nowMs;
     for (const node of cluster.nodes) {
@@ -66,7 +67,7 @@ it('a majority that restarts does not wait a minute for the rest', () =>
     expect(cluster.nowMs - startMs).toBeLessThan(6000);
   }));
 
-it('keeps its leader through growing stalls, and when a follower returns', () =>
+it('keeps its leader through growing stalls, and when a follower returns @nightly', () =>
   play(async ({ client, cluster, follower, leader }) => {
     const { leadershipTermId } = leader;
     cluster.partition(follower);
@@ -89,7 +90,7 @@ describe.each([
   it.each([
     ['while the others serve', false],
     ['when the majority needs it', true],
-  ])('%s', (_, isNeeded) =>
+  ])('%s @nightly', (_, isNeeded) =>
     play(async ({ client, cluster, follower, leader }) => {
       follower.kill();
       await count(client);
@@ -109,12 +110,15 @@ describe.each([
   );
 });
 
-it.each<[string, (scene: Scene) => void]>([
+const FAULTS: [string, (scene: Scene) => void][] = [
   ['a low disk', ({ leader }) => leader.fillDisk(1_500_000)],
   ['a stalled disk', ({ leader }) => leader.disk.slowSyncs(Number.POSITIVE_INFINITY)],
   ['a broken log path', ({ cluster, leader }) => cluster.breakLogPath(leader)],
   ['an MTU black hole', ({ cluster, leader }) => cluster.limitMtu(leader, 1200)],
-])('a leader with %s is not ready, and is replaced in one election', (_, fault) =>
+];
+const faults = variants(FAULTS, ([name]) => name === 'a stalled disk' || name === 'a broken log path');
+
+it.each(faults)('a leader with %s is not ready, and is replaced in one election', (_, fault) =>
   play(async (scene) => {
     const { client, cluster, follower, leader } = scene;
     const { leadershipTermId } = leader;
@@ -140,7 +144,7 @@ async function keepAsking(scene: Scene, durationMs: number): Promise<number> {
 }
 
 describe('a slow disk', () => {
-  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated', (syncMs) =>
+  it.each([100, 2000])('of %i ms makes the leader transfer leadership, and no request is repeated @nightly', (syncMs) =>
     play(async (scene) => {
       const { cluster, client, leader } = scene;
       const before = await count(client);
@@ -159,7 +163,7 @@ describe('a slow disk', () => {
   it.each<[string, (scene: Scene) => readonly SimulatedNode[]]>([
     ['all members', ({ cluster }) => cluster.nodes],
     ['the leader and a follower', ({ leader, follower }) => [leader, follower]],
-  ])('on %s changes no leader', (_, slowOf) =>
+  ])('on %s changes no leader @nightly', (_, slowOf) =>
     play(async (scene) => {
       const termId = scene.leader.leadershipTermId;
       for (const [index, node] of slowOf(scene).entries()) {
@@ -172,7 +176,8 @@ describe('a slow disk', () => {
 });
 
 describe('a leader that clients can not reach', () => {
-  it.each(['to', 'from'])('transfers leadership if the path %s it is cut', (direction) =>
+  const directions = variants(['to', 'from'], (direction) => direction === 'to');
+  it.each(directions)('transfers leadership if the path %s it is cut', (direction) =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       cluster.cut(direction === 'to' ? 'clients' : leader, direction === 'to' ? leader : 'clients');
@@ -184,7 +189,7 @@ describe('a leader that clients can not reach', () => {
     }),
   );
 
-  it('gives leadership back to a slow member that they do reach, which keeps it', () =>
+  it('gives leadership back to a slow member that they do reach, which keeps it @nightly', () =>
     play(async (scene) => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(200);
@@ -200,7 +205,7 @@ describe('a leader that clients can not reach', () => {
       expect([cluster.leader?.id, leader.leadershipTermId]).toEqual([leader.id, termId]);
     }));
 
-  it('stays while clients come and go through the followers', () =>
+  it('stays while clients come and go through the followers @nightly', () =>
     play(async ({ cluster, client, leader, follower }) => {
       const termId = leader.leadershipTermId;
       await client.close();
@@ -233,7 +238,7 @@ describe('an MTU black hole that only an answer meets', () => {
     });
   }
 
-  it('lets short answers pass, although they were first sent in long datagrams', () =>
+  it('lets short answers pass, although they were first sent in long datagrams @nightly', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect();
       let answerCount = 0;
@@ -242,7 +247,7 @@ describe('an MTU black hole that only an answer meets', () => {
       await cluster.until(() => answerCount === BURST_COUNT, 1000);
     }));
 
-  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired', () =>
+  it('holds up an answer that is too long for the path, and those behind it, until the path is repaired @nightly', () =>
     playBlackHole(async (cluster) => {
       const { leader } = cluster;
       const client = await cluster.connect();
@@ -262,7 +267,7 @@ describe('an MTU black hole that only an answer meets', () => {
       expect(answers).toEqual([LONG_ANSWER, 'short']);
     }));
 
-  it('is avoided by a smaller MTU in the egress channel of the client', () =>
+  it('is avoided by a smaller MTU in the egress channel of the client @nightly', () =>
     playBlackHole(async (cluster) => {
       const client = await cluster.connect({ egressChannel: 'aeron:udp?endpoint=clients:0|mtu=1152' });
       expect((await client.request('long', () => true)).text()).toBe(LONG_ANSWER);
@@ -322,7 +327,7 @@ describe('while the log waits for the copy of a snapshot', () => {
     return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
   }
 
-  it('a leader that alone does not finish is not ready, and steps down', () =>
+  it('a leader that alone does not finish is not ready, and steps down @nightly', () =>
     playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
       finishCopies(cluster.nodes.filter((node) => node !== leader));
@@ -333,7 +338,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
     }));
 
-  it('a leader whose disk stalls is not ready, and steps down', () =>
+  it('a leader whose disk stalls is not ready, and steps down @nightly', () =>
     playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
       leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
@@ -345,7 +350,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(hasReported(leader, 'its archive does not record the log')).toBe(true);
     }));
 
-  it('a leader stays while the others need as long as it does', () =>
+  it('a leader stays while the others need as long as it does @nightly', () =>
     playInSnapshot(async ({ cluster, leader }) => {
       const { leadershipTermId } = leader;
       await cluster.throughout(15_000, () => {
@@ -354,7 +359,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       });
     }));
 
-  it('a new leader that replays the entry and alone does not finish steps down', () =>
+  it('a new leader that replays the entry and alone does not finish steps down @nightly', () =>
     playInSnapshot(async ({ cluster }) => {
       const stalled = await restartInSnapshot(cluster);
       finishCopies(cluster.nodes.filter((node) => node !== stalled));
@@ -366,7 +371,7 @@ describe('while the log waits for the copy of a snapshot', () => {
       expect(stalled.service).toMatchObject({ count: answered });
     }));
 
-  it('a new leader that replays the entry stays while the others need as long as it does', () =>
+  it('a new leader that replays the entry stays while the others need as long as it does @nightly', () =>
     playInSnapshot(async ({ cluster }) => {
       const leader = await restartInSnapshot(cluster);
       await cluster.throughout(15_000, () => {
@@ -394,7 +399,7 @@ it('a follower catches up under steady load, also after an interrupted attempt',
     expect(hasReported(leader, 'clashing sessionId')).toBe(false);
   }));
 
-it('a follower that dies in a long catch-up does not wait for the rest of the old replay', () =>
+it('a follower that dies in a long catch-up does not wait for the rest of the old replay @nightly', () =>
   play(
     async ({ client, cluster, follower }) => {
       client.on('message', () => undefined);
@@ -415,25 +420,28 @@ it('a follower that dies in a long catch-up does not wait for the rest of the ol
 it.each([
   ['the leader resends what it has missed', 20, false],
   ['it catches up again if it has missed too much', 600, true],
-])('if the live log reaches a follower only some time after it has caught up, %s', (_, messageCount, rejoins) =>
-  play(
-    async ({ client, cluster, follower, leader }) => {
-      const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
-      follower.kill();
-      leader.kill();
-      leader.start();
-      await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
-      await cluster.advance(6000);
-      cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
-      follower.start();
-      await cluster.until(() => follower.role === 'FOLLOWER');
-      await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
-      await cluster.advance(3000);
-      cluster.heal();
-      const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
-      await cluster.until(() => countOf(follower) === countOf(leader));
-      expect(hasReported(follower, 'does not resend')).toBe(rejoins);
-    },
-    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
-  ),
+])(
+  'if the live log reaches a follower only some time after it has caught up, %s @nightly',
+  (_, messageCount, rejoins) =>
+    play(
+      async ({ client, cluster, follower, leader }) => {
+        const { logEndpoint } =
+          parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
+        follower.kill();
+        leader.kill();
+        leader.start();
+        await client.request('in a new term', () => true, { isRepeatable: true, timeoutMs: 60_000 });
+        await cluster.advance(6000);
+        cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
+        follower.start();
+        await cluster.until(() => follower.role === 'FOLLOWER');
+        await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
+        await cluster.advance(3000);
+        cluster.heal();
+        const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
+        await cluster.until(() => countOf(follower) === countOf(leader));
+        expect(hasReported(follower, 'does not resend')).toBe(rejoins);
+      },
+      { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
+    ),
 );

@@ -155,7 +155,7 @@ it('a removed member that is started again does not repair a member with its old
     await cluster.until(() => founder.isReady && founder.service.count === answered);
   }));
 
-it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data', () =>
+it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data @nightly', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const [founder, removed] = cluster.nodes as [Node, Node];
     const answered = await count(client);

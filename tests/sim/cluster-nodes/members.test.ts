@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Members are added, promoted, moved and removed while a client goes on. `SEED=2` gives other runs. */
-
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { ENGINE } from '@aeron/cluster/config/engine';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { variants } from '../../support/variants.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 
@@ -65,7 +65,7 @@ async function expectService(cluster: Cluster, client: ClusterClient): Promise<v
   );
 }
 
-it('one member grows to three, and all are replaced, while a client keeps its session', () =>
+it('one member grows to three, and all are replaced, while a client keeps its session @nightly', () =>
   run({ nodes: 1 }, async (cluster, client) => {
     const [founder] = cluster.nodes as [Node];
     const { clusterSessionId } = client.session ?? {};
@@ -136,7 +136,7 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     await expectService(cluster, client);
   }));
 
-it('a busy standby does not blame its own recording when the log of the leader ends', () =>
+it('a busy standby does not blame its own recording when the log of the leader ends @nightly', () =>
   run({ nodes: 2 }, async (cluster, client) => {
     const standby = await join(cluster, client, true);
     const leader = await cluster.awaitLeader();
@@ -149,7 +149,7 @@ it('a busy standby does not blame its own recording when the log of the leader e
     expect(standby.errors.join()).not.toContain('recording');
   }));
 
-it('a distant or stopped standby does not slow the answers', () =>
+it('a distant or stopped standby does not slow the answers @nightly', () =>
   run({ stepMs: 2 }, async (cluster, client) => {
     const p99Ms = async (): Promise<number> => {
       const waits: number[] = [];
@@ -173,7 +173,7 @@ it('a distant or stopped standby does not slow the answers', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
-it('refuses a change that would cost the quorum, and replaces a dead member', () =>
+it('refuses a change that would cost the quorum, and replaces a dead member @nightly', () =>
   run({ allowsNodeFailures: true }, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -212,7 +212,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expectService(cluster, client);
   }));
 
-it('a member without a majority names the silent voters, also to a tool that would remove them', () => {
+it('a member without a majority names the silent voters, also to a tool that would remove them @nightly', () => {
   const lines: string[] = [];
   return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
     const [survivor, ...lost] = cluster.nodes as [Node, Node, Node];
@@ -226,7 +226,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
   });
 });
 
-it('members move by a new address in their settings, all at once, or by a request', () =>
+it('members move by a new address in their settings, all at once, or by a request @nightly', () =>
   run({}, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
@@ -353,12 +353,15 @@ describe('a founder that has lost its disk, and whose settings name no present m
     giveKeys(cluster);
   };
 
-  it.each([
+  const STARTS = [
     ['at once', 0, {}],
     ['after a while', 20_000, {}],
     ['at once, with keys', 0, { properties: KEY_PROPERTIES, prepare: withKeys }],
     ['after a while, with keys', 20_000, { properties: KEY_PROPERTIES, prepare: withKeys }],
-  ])('founds no second cluster when it starts %s', (_, downMs, options) =>
+  ] as const;
+  const starts = variants(STARTS, ([name]) => name === 'at once' || name === 'after a while, with keys');
+
+  it.each(starts)('founds no second cluster when it starts %s', (_, downMs, options) =>
     run({ nodes: 1, allowsNodeFailures: true, ...options }, async (cluster, client) => {
       const [founder] = cluster.nodes as [Node];
       while (cluster.nodes.length < 3) {
@@ -440,7 +443,7 @@ it('an empty member believes only the cluster that its settings name', () => {
   });
 });
 
-it('refuses addresses at which no member can be reached, and bears a name that does not resolve', () =>
+it('refuses addresses at which no member can be reached, and bears a name that does not resolve @nightly', () =>
   run({}, async (cluster, client) => {
     const five = (first: string): string => `${first},d:2,d:3,d:4,d:5`;
     const wrong = ['0.0.0.0:9000', '[::]:9000', '224.0.1.1:9000', '10.0.0.256:9000', 'localhost:9000', 'a=b:9000'];

@@ -29,7 +29,7 @@ it('a new member with other settings is not added, and learns all differences', 
     },
   ));
 
-it('a setting changes by one restart after the other, with a warning, but a member with an empty disk must have it', () =>
+it('a setting changes by one restart after the other, with a warning, but a member with an empty disk must have it @nightly', () =>
   simulate(options, async (cluster) => {
     const [first, second, third] = cluster.nodes as [Node, Node, Node];
     for (const node of [first, second]) {

@@ -82,7 +82,7 @@ it.each([1, 3])('%i members answer queries in batches, and the log does not grow
   }),
 );
 
-it('a query waits for a service that is behind', () =>
+it('a query waits for a service that is behind @nightly', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -123,7 +123,7 @@ function readFromDeposedLeader(): Promise<unknown> {
 
 it('a deposed leader answers no query, and the next one does', readFromDeposedLeader);
 
-it('the check notices a leader that answers without its quorum', async () => {
+it('the check notices a leader that answers without its quorum @nightly', async () => {
   jest.spyOn(ReadBarrier.prototype, 'isConfirmed').mockReturnValue(true);
   await expect(readFromDeposedLeader()).rejects.toThrow('stale read: 0 barrier');
 });
@@ -149,7 +149,7 @@ it("a query can't act on the cluster", () =>
     expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not possible in onQuery')).toBe(true);
   }));
 
-it('a service that stalls holds the client back, and loses nothing', () =>
+it('a service that stalls holds the client back, and loses nothing @nightly', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -172,7 +172,7 @@ it('a service that stalls holds the client back, and loses nothing', () =>
     expect(leader.service.queryCount).toBe(count + 1);
   }));
 
-it('no read is older than an answer before it, under random faults', () =>
+it('no read is older than an answer before it, under random faults @nightly', () =>
   simulate({ service, seed: 7, stepMs: 4 }, async (cluster) => {
     const clients = [await connect(cluster), await connect(cluster)];
     let newest = 0;

@@ -4,6 +4,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { readProblems } from '@aeron/cluster/status/readiness';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { variants } from '../../support/variants.ts';
 import { count, createCounter, hasReported } from './counter-service.ts';
 
 type Counter = ReturnType<typeof createCounter>;
@@ -103,11 +104,16 @@ const DAMAGES: Record<string, (disk: Node['disk'], path: string, offset: number,
   older: (disk, path, _, older) => disk.restore({ ...older, path }),
 };
 
-it.each(Object.entries(FILES))('a stopped follower recovers from each kind of damage to %s', (_, locate) =>
+/** In CI, each file gets a flipped bit, and the log gets all kinds of damage. */
+function damagesOf(file: string) {
+  return variants(Object.entries(DAMAGES), ([kind]) => kind === 'flipped' || file === 'the log');
+}
+
+it.each(Object.entries(FILES))('a stopped follower recovers from each kind of damage to %s', (file, locate) =>
   onSite(3, async (site) => {
     const [node] = site.followers;
     await site.cluster.snapshot();
-    for (const damage of Object.values(DAMAGES)) {
+    for (const [, damage] of damagesOf(file)) {
       const older = node.disk.copy(locate(site, node)[0]);
       await site.cluster.snapshot();
       await site.write();
@@ -118,7 +124,8 @@ it.each(Object.entries(FILES))('a stopped follower recovers from each kind of da
   }),
 );
 
-it.each(Object.entries(DAMAGES))('a running follower gets an intact log back after it was %s', (_, damage) =>
+const damages = variants(Object.entries(DAMAGES), ([name]) => name === 'flipped' || name === 'older');
+it.each(damages)('a running follower gets an intact log back after it was %s', (_, damage) =>
   onSite(3, async (site) => {
     const [node] = site.followers;
     const older = node.disk.copy(site.segment(node));
@@ -138,7 +145,7 @@ it.each(Object.entries(DAMAGES))('a running follower gets an intact log back aft
   }),
 );
 
-it('a running member whose archive directory is deleted ends, and the next start repairs it', () =>
+it('a running member whose archive directory is deleted ends, and the next start repairs it @nightly', () =>
   onSite(
     3,
     async (site) => {
@@ -150,7 +157,7 @@ it('a running member whose archive directory is deleted ends, and the next start
     true,
   ));
 
-it('two of five members repair frame headers at once, and then delete their old logs', () =>
+it('two of five members repair frame headers at once, and then delete their old logs @nightly', () =>
   onSite(5, async (site) => {
     const [first, second] = site.followers;
     await Promise.all([first.stop(), second.stop()]);
@@ -159,7 +166,7 @@ it('two of five members repair frame headers at once, and then delete their old 
     await site.cluster.until(() => [first, second].every(({ disk }) => !disk.files().includes(path)));
   }));
 
-it('a leader that finds damage transfers leadership, and repairs it without a supervisor', () =>
+it('a leader that finds damage transfers leadership, and repairs it without a supervisor @nightly', () =>
   onSite(3, async (site) => {
     await site.followers[0].stop();
     await site.write();

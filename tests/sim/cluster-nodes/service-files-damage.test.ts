@@ -33,7 +33,7 @@ async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promis
   };
 }
 
-it('members and a standby mend one file from each other while they run, also with bad sectors and lost files', () =>
+it('members and a standby mend one file from each other while they run, also with bad sectors and lost files @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader, followers } = site;
     await writeAndPurge(site);
@@ -100,7 +100,7 @@ it('without any copy the cluster serves and replaces a member, until a backup me
     expect(await repair(wiped)).toMatch(/^0 .*mendedLength=0/);
   }));
 
-it('a member whose damage only another one has found learns of it, and gets the piece after a repair of the third', () =>
+it('a member whose damage only another one has found learns of it, and gets the piece after a repair of the third @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -116,7 +116,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
     await site.expectWhole();
   }));
 
-it('damage that a backup reports restarts no member, until one reads it and writes it again for all', () =>
+it('damage that a backup reports restarts no member, until one reads it and writes it again for all @nightly', () =>
   onFileSite({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;
     const stage = new BackupStage(cluster as unknown as BackupStage['cluster']);
@@ -172,7 +172,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
 
-it('members whose entry needs a piece without any copy wait, and go on after a repair of one of them', () =>
+it('members whose entry needs a piece without any copy wait, and go on after a repair of one of them @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);

@@ -11,7 +11,7 @@ async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
   return [...new Set(writes)];
 }
 
-it('a start copies only the missing and the short file, and keeps its snapshots', () =>
+it('a start copies only the missing and the short file, and keeps its snapshots @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const [node] = site.followers;
     await writeAndPurge(site);
@@ -49,7 +49,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await site.expectWhole();
   }));
 
-it('a file whose last sector is bad gets its rest, and that sector', () =>
+it('a file whose last sector is bad gets its rest, and that sector @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const [behind, other] = site.followers;
     await site.append('gone', 100);
@@ -77,7 +77,7 @@ it('a read of a damaged piece ends the entry without an answer, even if the serv
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
-it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
+it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do @nightly', () =>
   onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -116,7 +116,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
     await site.expectWhole();
   }));
 
-it('members that each lack other files repair each other, in whatever order they start', () =>
+it('members that each lack other files repair each other, in whatever order they start @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
@@ -150,7 +150,7 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
     await site.expectWhole();
   }));
 
-it('retention keeps a deleted file while a member copies it', () =>
+it('retention keeps a deleted file while a member copies it @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     const [node, other] = site.followers;

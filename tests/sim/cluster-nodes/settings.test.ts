@@ -24,14 +24,14 @@ it('a member of another cluster is refused, and causes no election', () =>
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
-it('a second module with the same cluster id does not start beside the first', () =>
+it('a second module with the same cluster id does not start beside the first @nightly', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { host, properties } = await cluster.awaitLeader();
     const options = { platform: cluster.world.platform(host.name), properties, clusterDirectoryName: '/data/other' };
     await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
   }));
 
-it("the reference's settings for its timer wheel are accepted, and reported once as ignored", () =>
+it("the reference's settings for its timer wheel are accepted, and reported once as ignored @nightly", () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const notices: string[] = [];
@@ -78,7 +78,7 @@ it('timers count in the unit of the clock, and a log of another unit is refused'
   });
 });
 
-it('a member copies a missed term over the response channel of the archive', () =>
+it('a member copies a missed term over the response channel of the archive @nightly', () =>
   simulate({ service }, async (cluster) => {
     const client = await cluster.connect();
     const late = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
@@ -93,7 +93,7 @@ it('a member copies a missed term over the response channel of the archive', () 
     expect(hasReported(late, 'no progress')).toBe(false);
   }));
 
-it('a member says that its log keeps the old term length', async () => {
+it('a member says that its log keeps the old term length @nightly', async () => {
   const { trace } = await simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     node.kill();
@@ -103,7 +103,7 @@ it('a member says that its log keeps the old term length', async () => {
   expect(trace.filter((line) => line.includes('the log keeps term-length=262144'))).toHaveLength(1);
 });
 
-it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot', () => {
+it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot @nightly', () => {
   const careless = () => {
     const base = service();
     base.onSessionOpen = () => {

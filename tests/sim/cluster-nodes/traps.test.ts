@@ -71,7 +71,7 @@ it.each(['unknown', 'stale'])('each member returns at a new address, though its 
   }),
 );
 
-it('snapshots of the consensus modules are equal byte for byte, while clients connect and are refused', () =>
+it('snapshots of the consensus modules are equal byte for byte, while clients connect and are refused @nightly', () =>
   simulate({ service, seed, properties: { 'aeron.cluster.max.sessions': '6' } }, async (cluster) => {
     const visit = async (): Promise<void> => {
       await cluster.advance(cluster.random.nextInt(300));

@@ -68,7 +68,7 @@ it('lets no other publication use a relayed session, even with the same name', (
     expect(onAnswer).not.toHaveBeenCalled();
   }));
 
-it('answers a light caller while a heavy one has more waiting than the leader keeps', () =>
+it('answers a light caller while a heavy one has more waiting than the leader keeps @nightly', () =>
   run(async ({ cluster, gateways }) => {
     const onHeld = jest.spyOn(Sessions.prototype, 'onHeld');
     const [light, heavy] = [await gateways.connect(shop, 'light'), await gateways.connect(shop, 'heavy')];
@@ -169,7 +169,7 @@ it('shares filtered events only among the connections of one caller, also when t
     expect(loops.map(({ items }) => items.map(({ offset }) => offset))).toEqual([[0], [0, 2], [0, 2], [1]]);
   }));
 
-it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone', () =>
+it('reads a backlog with several queries on their way, then joins the shared read, unless the right has gone @nightly', () =>
   run(async ({ cluster, gateways, operator }) => {
     const news = await operator.topic('news');
     await Promise.all(range(3000).map(() => news.publish('x'.repeat(50))));
@@ -213,7 +213,7 @@ async function openRawFollower({ cluster, gateways, operator }: Stage) {
   return { socket, lengths, ask };
 }
 
-it('keeps the session of the gateway when one caller makes many shared reads catch up at once', () => {
+it('keeps the session of the gateway when one caller makes many shared reads catch up at once @nightly', () => {
   const script = async (stage: Stage): Promise<void> => {
     const { cluster, operator } = stage;
     const { lengths, ask } = await openRawFollower(stage);
@@ -234,7 +234,7 @@ it('keeps the session of the gateway when one caller makes many shared reads cat
   return run(script, 1, { 'aeron.cluster.service.egress.queue.length': '128k' });
 });
 
-it('copies a shared message for the loops of a connection only as fast as that reads', () =>
+it('copies a shared message for the loops of a connection only as fast as that reads @nightly', () =>
   run(async (stage) => {
     const { cluster, operator } = stage;
     const { socket, lengths, ask } = await openRawFollower(stage);

@@ -57,7 +57,7 @@ describe('a single consumer', () => {
       expect(store.epochs).toHaveLength(3);
     }));
 
-  it('ends if its client is closed during a slow message', () =>
+  it('ends if its client is closed during a slow message @nightly', () =>
     run(
       async ({ client, cluster }) => {
         const topic = await client.topic('t');
@@ -191,7 +191,7 @@ describe('shared work', () => {
       expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
     }));
 
-  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it', () =>
+  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it @nightly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       await Promise.all(range(500).map((n) => topic.publish(`${n}`)));
@@ -256,7 +256,7 @@ it('each topic says who may publish, read, consume and manage it', () => {
   );
 });
 
-it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots', () =>
+it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots @nightly', () =>
   run(async ({ client, cluster, connect }) => {
     const [first, second] = [await connect(), await connect()];
     const orders = await client.topic('orders');

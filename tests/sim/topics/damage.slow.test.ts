@@ -106,7 +106,7 @@ it('a replay gives the same results, dead letters too, after a file that the wor
     expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
   }, SINGLE));
 
-it('a worker that was given a damaged message gives it back, and that counts as no delivery', () =>
+it('a worker that was given a damaged message gives it back, and that counts as no delivery @nightly', () =>
   run(async (stage) => {
     const [node] = stage.cluster.nodes as [Node];
     await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
@@ -119,7 +119,7 @@ it('a worker that was given a damaged message gives it back, and that counts as 
     expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
   }, SINGLE));
 
-it('verify has the members asked again, so it finds no damage just after a repair of a follower', () =>
+it('verify has the members asked again, so it finds no damage just after a repair of a follower @nightly', () =>
   run(
     async (stage) => {
       const { client, cluster } = stage;
@@ -134,7 +134,7 @@ it('verify has the members asked again, so it finds no damage just after a repai
     { ...SINGLE, nodes: 3 },
   ));
 
-it('readers and workers notice nothing while each message has one intact copy', () =>
+it('readers and workers notice nothing while each message has one intact copy @nightly', () =>
   run(
     async (stage) => {
       const { cluster } = stage;

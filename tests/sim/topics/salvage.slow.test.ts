@@ -2,6 +2,7 @@
 /** A single server with a damaged log or snapshot names a command, and works after it. See ADR 263. */
 import type { ClusterToolOptions } from '@aeron/cluster';
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { variants } from '../../support/variants.ts';
 import { type Cluster, runTool } from '../cluster-nodes/operator/machine.ts';
 import { range, run, type Stage, texts } from './stage.ts';
 
@@ -64,7 +65,7 @@ async function expectService({ cluster, connect }: Stage, node: Node, count: num
   expect(await texts(orders.read({ end: 'now' }))).toEqual([...range(count).map(textOf), 'new']);
 }
 
-it.each<[string, number, (node: Node) => unknown]>([
+const HARMS: [string, number, (node: Node) => unknown][] = [
   ['one wrong bit in the log', COUNT, (node) => node.disk.flip(...placeOf(node, 75))],
   ['garbage in the log', 75, (node) => node.disk.overwrite(...placeOf(node, 75), GARBAGE)],
   [
@@ -95,7 +96,10 @@ it.each<[string, number, (node: Node) => unknown]>([
       node.disk.overwrite(...placeOf(node, 65), GARBAGE),
     ],
   ],
-])('with %s, salvage keeps %i messages', (_, count, harm) =>
+];
+const harms = variants(HARMS, ([name]) => /one wrong bit|cut off/.test(name));
+
+it.each(harms)('with %s, salvage keeps %i messages', (_, count, harm) =>
   run(async (stage) => {
     const node = await fillAndKill(stage);
     harm(node);

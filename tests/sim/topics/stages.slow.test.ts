@@ -83,7 +83,7 @@ it('each message has one effect, in order, through failovers, crashes of the fee
     await cluster.snapshot();
   }));
 
-it('a spare takes over from a feed that stops, and from one that has lost its session', () =>
+it('a spare takes over from a feed that stops, and from one that has lost its session @nightly', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const [first, second, third] = [await program(simulation), await program(simulation), await program(simulation)];
@@ -172,7 +172,7 @@ it('a feed and a timer wait while a limit is reached, and lose nothing', () =>
     expect([placed, published?.sort((a, b) => a - b)]).toEqual([range(1202), range(1203)]);
   }));
 
-it('a new version takes its topic from the client that has made it, and its migration can publish', () => {
+it('a new version takes its topic from the client that has made it, and its migration can publish @nightly', () => {
   const first = defineService({ version: 1, topics: true });
   const second = first.upgrade({
     version: 2,

@@ -37,7 +37,7 @@ describe('finished work counts', () => {
   it.each([
     ['each reports when it has computed', false],
     ['all report only after the lease', true],
-  ])('for ten jobs that block the event loop for longer than a deadline, if %s', (_, writes) =>
+  ])('for ten jobs that block the event loop for longer than a deadline, if %s @nightly', (_, writes) =>
     run(async (stage) => {
       const { client, reports } = stage;
       const own = await stage.connect();
@@ -71,7 +71,7 @@ describe('finished work counts', () => {
       expect(reports[0]).toMatch(/offset=0 delivery=1\/5 reason=deadline/);
     }, ONE));
 
-  it('while the disks are full, and the worker waits for them', () =>
+  it('while the disks are full, and the worker waits for them @nightly', () =>
     run(
       async (stage) => {
         const { client, cluster, reports } = stage;
@@ -98,7 +98,7 @@ describe('finished work counts', () => {
       { 'aeron.cluster.session.blocked.timeout': '11s' },
       ['slow', 'next', 'slow'],
     ],
-  ])('for a consumer with a spare, which %s', (_, properties, expected) =>
+  ])('for a consumer with a spare, which %s @nightly', (_, properties, expected) =>
     run(
       async (stage) => {
         const { client, cluster, reports } = stage;
@@ -174,7 +174,7 @@ describe('a bad message harms only its key', () => {
     }, ONE));
 
   it.each([1, 3])(
-    'if it kills the process, with another one and maxDeliveries=%d, beside a second consumer',
+    'if it kills the process, with another one and maxDeliveries=%d, beside a second consumer @nightly',
     (maxDeliveries) =>
       run(async (stage) => {
         const { client, cluster, connect, reports } = stage;
@@ -209,7 +209,7 @@ describe('a bad message harms only its key', () => {
       }, ONE),
   );
 
-  it('if it fails the schema, and its dead letter can be read', () =>
+  it('if it fails the schema, and its dead letter can be read @nightly', () =>
     run(async (stage) => {
       const open = (...kinds: string[]) => stage.client.topic('t', { schema: v.object({ kind: v.picklist(kinds) }) });
       const [newer, topic] = [await open('car', 'bike'), await open('car')];
@@ -227,7 +227,7 @@ describe('a bad message harms only its key', () => {
       expect((await topic.consume('c').next()).value?.offset).toBe(2);
     }, ONE));
 
-  it('if it is deleted while it waits', () =>
+  it('if it is deleted while it waits @nightly', () =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
@@ -248,7 +248,7 @@ describe('a bad message harms only its key', () => {
   it.each([
     ['waits for a retry', true],
     ['waits for a worker', false],
-  ])('if it was sent back, and its dead letter is deleted while it %s', (_, isTried) =>
+  ])('if it was sent back, and its dead letter is deleted while it %s @nightly', (_, isTried) =>
     run(async (stage) => {
       const { client, cluster, reports } = stage;
       const topic = await client.topic('t', { maxAge: '2s' });
@@ -270,7 +270,7 @@ describe('a bad message harms only its key', () => {
     }, ONE),
   );
 
-  it('if 12,000 wait for their retries, and the limit says when it is reached', () =>
+  it('if 12,000 wait for their retries, and the limit says when it is reached @nightly', () =>
     run(
       async ({ client, cluster, reports }) => {
         const topic = await client.topic('t');
@@ -333,7 +333,7 @@ describe('a job', () => {
       await cluster.snapshot();
     }));
 
-  it('comes again when its handler or an explicit option says, whatever a later worker leaves out', () =>
+  it('comes again when its handler or an explicit option says, whatever a later worker leaves out @nightly', () =>
     run(async ({ client, cluster }) => {
       const topic = await client.topic('t');
       const seconds: Record<string, number[]> = { backoff: [], chosen: [], date: [] };
@@ -427,7 +427,7 @@ describe('a stage', () => {
     }, ONE));
 });
 
-it('a lone message reaches its handler after one entry, and a run of one key needs few', () =>
+it('a lone message reaches its handler after one entry, and a run of one key needs few @nightly', () =>
   run(async (stage) => {
     const { client, cluster } = stage;
     const topic = await client.topic('t');

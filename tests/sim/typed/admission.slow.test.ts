@@ -56,7 +56,7 @@ function run(service: typeof shop, script: (stage: Stage) => Promise<void>, step
   });
 }
 
-it('runs a batch that outlasts the timeout of a call in its order, and answers light calls meanwhile', () =>
+it('runs a batch that outlasts the timeout of a call in its order, and answers light calls meanwhile @nightly', () =>
   run(
     shop,
     async ({ cluster, light, heavy }) => {
@@ -69,7 +69,7 @@ it('runs a batch that outlasts the timeout of a call in its order, and answers l
     8,
   ));
 
-it('answers light calls beside heavy queries', () =>
+it('answers light calls beside heavy queries @nightly', () =>
   run(shop, async ({ cluster, light, heavy }) => {
     await new Batch(500, () => heavy.size()).ended;
     new Batch(10_000, () => heavy.total());
@@ -77,7 +77,7 @@ it('answers light calls beside heavy queries', () =>
     await expectLightCalls(cluster, () => light.ping());
   }));
 
-it('shares the time of a standby between its readers', () =>
+it('shares the time of a standby between its readers @nightly', () =>
   simulateService(
     {
       service: shop,
@@ -94,14 +94,14 @@ it('shares the time of a standby between its readers', () =>
     },
   ));
 
-it('fails no command because those before it in its list have done too much work', () =>
+it('fails no command because those before it in its list have done too much work @nightly', () =>
   run(shop, async ({ heavy }) => {
     const batch = new Batch(200, () => heavy.read(200));
     await batch.ended;
     expect([batch.doneCount, [...batch.failures]]).toEqual([200, []]);
   }));
 
-it('serves others within 5 s of a restart during an overload', () =>
+it('serves others within 5 s of a restart during an overload @nightly', () =>
   run(shop, async ({ cluster, connect, heavy }) => {
     new Batch(10_000, (index) => heavy.settle(index));
     await cluster.advance(1000);
@@ -145,7 +145,7 @@ it('refuses forbidden commands before the log, and admits them as soon as they a
     expect(await heavy.ping()).toBe('pong');
   }));
 
-it('ends an overload within 5 s of a revocation', () =>
+it('ends an overload within 5 s of a revocation @nightly', () =>
   run(shop, async ({ cluster, light, heavy }) => {
     new Batch(10_000, (index) => heavy.settle(index));
     await cluster.advance(500);

@@ -26,7 +26,7 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 }
 
 describe('a command', () => {
-  it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes', () => {
+  it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes @nightly', () => {
     const service = defineService({ version: 1, limits: { answerMemoryLength: 1024 ** 2 } }).command(
       'echo',
       v.string(),
@@ -249,7 +249,7 @@ describe('a query', () => {
   });
 });
 
-it('a client says what it has got from a cluster that runs another kind of service', async () => {
+it('a client says what it has got from a cluster that runs another kind of service @nightly', async () => {
   const echo = (): ClusteredService => ({
     onSessionMessage: (session) => session?.send(Uint8Array.of(0xca, 0, 0xfe)),
     onTakeSnapshot: () => [],
@@ -321,7 +321,7 @@ describe('events', () => {
     });
   });
 
-  it.each([undefined, 'new'])('begin at the oldest while each command drops one: consumer=%s', (name) =>
+  it.each([undefined, 'new'])('begin at the oldest while each command drops one: consumer=%s @nightly', (name) =>
     simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();
       await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
@@ -340,7 +340,7 @@ describe('events', () => {
     }),
   );
 
-  it('do not wait for a slow consumer, which then gets an error', async () => {
+  it('do not wait for a slow consumer, which then gets an error @nightly', async () => {
     await simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();
       await client.transfer(pay(0));

@@ -75,7 +75,7 @@ const RETAINING = {
 const probe = (node?: SimulatedNode) => node?.aeron && healthOf(node.aeron.countersReader, 0);
 const isLow = (node?: SimulatedNode): boolean => node?.counter('CLUSTER_DISK_LEVEL')?.get() === 1;
 
-it('with two low followers, timers that emit and dead letters wait on all members, also through a restart', () =>
+it('with two low followers, timers that emit and dead letters wait on all members, also through a restart @nightly', () =>
   simulateService(RETAINING, async ({ cluster, connect }) => {
     const client = await connect();
     const topic = await client.topic('t');
@@ -114,7 +114,7 @@ it('with two low followers, timers that emit and dead letters wait on all member
     await client.close();
   }));
 
-it('purges the log of the calls that go on, and frees the events when their limit is lowered', () =>
+it('purges the log of the calls that go on, and frees the events when their limit is lowered @nightly', () =>
   simulateService({ ...RETAINING, nodes: 1 }, async ({ cluster, connect }) => {
     const client = await connect();
     const node = cluster.nodes[0] as SimulatedNode;

@@ -5,6 +5,7 @@ import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aer
 import { type ClientOf, defineService } from '@aeron/cluster/typed';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import * as v from 'valibot';
+import { variants } from '../../support/variants.ts';
 import { buildNetwork, FRONT, type NetworkKind, openReplyPorts, type Reach } from '../cluster-nodes/client-networks.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
@@ -49,12 +50,15 @@ function followersOf({ nodes, leader }: SimulatedCluster): SimulatedNode[] {
   return nodes.filter((node) => node !== leader);
 }
 
-it.each([
+const NETWORKS = [
   ['firewall', false],
   ['nat', true],
   ['published', false],
   ['published', true],
-] as const)('a session outlasts a failover, silence and new mappings: network=%s keys=%s', (kind, hasKeys) =>
+] as const;
+const networks = variants(NETWORKS, ([kind, hasKeys]) => kind === (hasKeys ? 'nat' : 'published'));
+
+it.each(networks)('a session outlasts a failover, silence and new mappings: network=%s keys=%s', (kind, hasKeys) =>
   run(kind, { hasKeys }, async ({ cluster, reach, complaints, connect }) => {
     const leader = await cluster.awaitLeader();
     const startMs = cluster.nowMs;
@@ -75,7 +79,7 @@ it.each([
   }),
 );
 
-it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s', (hasKeys) =>
+it.each([false, true])('a new leader answers on a path as soon as where it calls: keys=%s @nightly', (hasKeys) =>
   // Each hop between threads takes a step, so long steps would add up to the time of a timer.
   run('open', { hasKeys, stepMs: 2 }, async ({ cluster, reach, connect }) => {
     const clients = [await connect(reach(cluster.nodes)), await connect({})];
@@ -86,7 +90,7 @@ it.each([false, true])('a new leader answers on a path as soon as where it calls
   }),
 );
 
-it('a client behind NAT that was given one follower opens paths to the others', () =>
+it('a client behind NAT that was given one follower opens paths to the others @nightly', () =>
   run('nat', {}, async ({ cluster, reach, complaints, connect }) => {
     await cluster.settle();
     const client = await connect(reach(followersOf(cluster).slice(0, 1)));
@@ -95,7 +99,7 @@ it('a client behind NAT that was given one follower opens paths to the others', 
     expect(complaints).toEqual([]);
   }));
 
-it('a client comes back to a single member without asking for a name that only the member knows', () =>
+it('a client comes back to a single member without asking for a name that only the member knows @nightly', () =>
   run('published', { hasKeys: true, nodes: 1 }, async ({ cluster, reach, complaints, connect }) => {
     const client = await connect(reach(cluster.nodes));
     const node = await cluster.awaitLeader();
@@ -109,7 +113,7 @@ it('a client comes back to a single member without asking for a name that only t
     expect(complaints.filter((text) => text.includes(node.host.name))).toEqual([]);
   }));
 
-it('a client follows a name to its new address', () =>
+it('a client follows a name to its new address @nightly', () =>
   run('published', { nodes: 1 }, async ({ cluster, reach, connect }) => {
     const client = await connect(reach(cluster.nodes));
     cluster.world.network.routers[1]?.restart('203.0.113.2');
@@ -117,14 +121,14 @@ it('a client follows a name to its new address', () =>
     expect(await client.one(undefined, { timeoutMs: 30_000 })).toBe(1);
   }));
 
-it.each([false, true])('a member calls a client that cannot reach its reply endpoint: keys=%s', (hasKeys) =>
+it.each([false, true])('a member calls a client that cannot reach its reply endpoint: keys=%s @nightly', (hasKeys) =>
   run('open', { hasKeys, nodes: 1 }, async ({ cluster, reach, connect }) => {
     cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
     expect(await (await connect(reach(cluster.nodes))).one()).toBe(1);
   }),
 );
 
-it('a client behind NAT that cannot reach the reply endpoint names it', () =>
+it('a client behind NAT that cannot reach the reply endpoint names it @nightly', () =>
   run('nat', { nodes: 1 }, async ({ cluster, reach }) => {
     cluster.world.network.filters.push(({ targetPort }) => targetPort === 9000);
     const connecting = cluster.connect({ ...reach(cluster.nodes), messageTimeoutNs: '1s' });

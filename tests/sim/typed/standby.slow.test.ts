@@ -186,7 +186,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     expect(dataOf(await next)).toEqual([5]);
   }));
 
-it('goes on after a restart with no older state, and tells its readers of its promotion', () =>
+it('goes on after a restart with no older state, and tells its readers of its promotion @nightly', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 3);
     await client.add();
@@ -210,7 +210,7 @@ it('goes on after a restart with no older state, and tells its readers of its pr
     expect(await client.add()).toBe(4);
   }));
 
-it('tells its readers after a crash that their sessions are gone', () =>
+it('tells its readers after a crash that their sessions are gone @nightly', () =>
   run({ nodes: 1 }, async ({ cluster, client, reader, standby }) => {
     const events = take(reader.events.read(), 1);
     await cluster.advance(1000);
@@ -223,7 +223,7 @@ it('tells its readers after a crash that their sessions are gone', () =>
     expect(cluster.nowMs - startMs).toBeLessThan(7000);
   }));
 
-it('never tells too low an age, and loses no event, under random faults', () =>
+it('never tells too low an age, and loses no event, under random faults @nightly', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;
     /** By count. A command is committed before its answer arrives. */
@@ -282,7 +282,7 @@ it('never tells too low an age, and loses no event, under random faults', () =>
     await consumed;
   }));
 
-it('follows the next leader while readers fill the stream to its service', () =>
+it('follows the next leader while readers fill the stream to its service @nightly', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     standby.pause('service');
     const texts = Array.from({ length: 300 }, (_, i) => String(i).repeat(i % 2 === 0 ? 300 : 2000));
@@ -358,7 +358,7 @@ describe('security', () => {
       await cluster.until(() => answers.length === 1);
     }));
 
-  it('closes the session of a reader that sends a command, takes no answer, or is silent', () =>
+  it('closes the session of a reader that sends a command, takes no answer, or is silent @nightly', () =>
     run({ nodes: 1 }, async ({ cluster, reader, standby, connectStandby }) => {
       const reasons: string[] = [];
       reader.cluster.on('sessionLost', ({ message }) => reasons.push(message));
@@ -387,7 +387,7 @@ describe('security', () => {
       expect(reasons).toEqual([expect.stringContaining('TIMEOUT')]);
     }));
 
-  it('knows a reader by its key', () =>
+  it('knows a reader by its key @nightly', () =>
     run({ nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async ({ client, reader }) => {
       expect([(await reader.who()).value, await client.who()]).toEqual(['clients', 'clients']);
     }));

@@ -50,7 +50,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one', async () => {
+  it('leaves a member with a damaged snapshot to copy one, because it could not load an older one @nightly', async () => {
     await simulateService({ ...upgrade, stepMs: 4 }, async ({ cluster, connect, deploy }) => {
       await (await connect()).transfer(pay(1));
       cluster.nodes.forEach((node) => void deploy(node, bankV2));
@@ -76,7 +76,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('whose migration throws changes nothing, and a repaired one begins', async () => {
+  it('whose migration throws changes nothing, and a repaired one begins @nightly', async () => {
     const broken = bankV1.upgrade({
       version: 2,
       migrate({ state }) {
@@ -190,7 +190,7 @@ describe('an upgrade', () => {
     });
   });
 
-  it('keeps every promise to clients under random faults', () => runRandomBank(1, 6000));
+  it('keeps every promise to clients under random faults @nightly', () => runRandomBank(1, 6000));
 });
 
 describe('changed code under an unchanged version', () => {
@@ -238,7 +238,7 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
-  it('does not keep a member from being repaired after the others have outvoted it', async () => {
+  it('does not keep a member from being repaired after the others have outvoted it @nightly', async () => {
     const glitch = { fee: 0n };
     await simulateService({ service: bankV1, checksDeterminism: false }, async ({ cluster, connect, deploy }) => {
       const node = cluster.nodes.find(({ role }) => role === 'FOLLOWER') as SimulatedNode;
@@ -258,7 +258,7 @@ describe('changed code under an unchanged version', () => {
 });
 
 describe('simulateService', () => {
-  it('fails with the seed if an invariant does not hold', async () => {
+  it('fails with the seed if an invariant does not hold @nightly', async () => {
     const run = simulateService({
       service: bankV1,
       nodes: 1,

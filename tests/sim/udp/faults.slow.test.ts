@@ -239,7 +239,7 @@ describe('the end of a stream', () => {
     expect(subscription.imageAtIndex(0).correlationId).not.toBe(rejected.correlationId);
   });
 
-  it('follows the liveness timeout if the publisher ends without closing', async () => {
+  it('follows the liveness timeout if the publisher ends without closing @nightly', async () => {
     const [world, a, b] = await start(32, 'a', 'b');
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);

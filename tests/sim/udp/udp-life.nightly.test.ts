@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by the step `simulation`, with more seeds.
+// In CI, the same is proven by the step `simulation`.
 /** Simulated drivers and applications on a faulty network. `npm run sim -- --scenario udp` runs many more seeds. */
 import { runSeed } from '../run-seed.ts';
 import { runSeeds } from '../run-seeds.ts';

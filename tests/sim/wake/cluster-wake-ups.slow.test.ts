@@ -84,7 +84,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     expect(world.errors).toEqual([]);
   });
 
-  it('tells its followers of commits in quick succession together, and is not late for that', async () => {
+  it('tells its followers of commits in quick succession together, and is not late for that @nightly', async () => {
     const { world, request, onApplied } = await dormantCluster(['a', 'b', 'c'], 0);
     for (let i = 0; i < 5; i++) {
       onApplied.mockClear();
@@ -109,7 +109,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
     await world.within(4, expired);
   });
 
-  it('lets a client sleep while it connects, and wakes it for each step', async () => {
+  it('lets a client sleep while it connects, and wakes it for each step @nightly', async () => {
     const { world } = await dormantCluster(['a'], 0);
     const connect = (endpoint: string) => {
       const process = world.process('client');

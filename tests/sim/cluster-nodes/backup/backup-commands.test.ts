@@ -163,7 +163,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'gives up a backup that is not authorised',
+    'gives up a backup that is not authorised @nightly',
     () =>
       onStage(
         { nodes: 1, properties: { 'aeron.cluster.authorisation.service.supplier': 'DENY_ALL' } },
@@ -179,7 +179,7 @@ describe('cluster-tool', () => {
 });
 
 it(
-  'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte',
+  'backup --follow copies through fixed ports until it is stopped, and checksums show a changed byte @nightly',
   () =>
     onStage({ nodes: 1 }, async (stage) => {
       const { files } = stage.cluster.world.platform(VAULT);

@@ -57,7 +57,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'prints one JSON object for each result, with its figures as fields',
+    'prints one JSON object for each result, with its figures as fields @nightly',
     () =>
       onStage({}, async (stage) => {
         await stage.send(5);
@@ -92,7 +92,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'says what is wrong with the directory of a node, and with a stopped member',
+    'says what is wrong with the directory of a node, and with a stopped member @nightly',
     () =>
       onStage({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
@@ -108,7 +108,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'invalidates a snapshot whose recording is gone',
+    'invalidates a snapshot whose recording is gone @nightly',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         await stage.send(1);
@@ -136,7 +136,7 @@ describe('a member', () => {
   };
 
   it.each(['when asked', 'when it starts'])(
-    'copies the snapshot of a standby %s, and skips a standby that lacks it',
+    'copies the snapshot of a standby %s, and skips a standby that lacks it @nightly',
     (when) =>
       onStage({ nodes: 1, properties }, async (stage) => {
         const { cluster } = stage;
@@ -181,7 +181,7 @@ describe('a member', () => {
   );
 
   it(
-    'answers heartbeats, and refuses standby snapshots by default',
+    'answers heartbeats, and refuses standby snapshots by default @nightly',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const BODY_OFFSET = 8;

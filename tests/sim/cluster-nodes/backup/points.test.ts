@@ -120,7 +120,7 @@ it('a run finds the damage in the parts that it would share, and mends the older
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 
-it('a run goes on from a newer snapshot if the member deletes what it is copying', () =>
+it('a run goes on from a newer snapshot if the member deletes what it is copying @nightly', () =>
   inVault(PURGING, async (vault, site) => {
     const { cluster, leader } = site;
     const { faults } = vault.host.disk;
@@ -187,7 +187,7 @@ it('a following backup goes on after a failover, prunes, and can be read meanwhi
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
-it('a following backup notices within seconds that its member is killed, and asks the others first', () =>
+it('a following backup notices within seconds that its member is killed, and asks the others first @nightly', () =>
   inVault({ nodes: 3 }, async (vault, { cluster, leader }) => {
     const stop = new AbortController();
     const lines: string[] = [];
@@ -210,13 +210,13 @@ it('a following backup notices within seconds that its member is killed, and ask
     expect(lines.join('\n')).toMatch(/up to date.*\n.*tries again: the member does not answer.*\n.*up to date/);
   }));
 
-it('a following backup ends with an error if the cluster stays away', () =>
+it('a following backup ends with an error if the cluster stays away @nightly', () =>
   inVault({}, async (vault, site) => {
     site.leader.kill();
     expect(await vault.run('backup', { follow: true, giveUpAfterMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
   }));
 
-it('a full disk ends a backup without harm, and a restore checks its room first', () =>
+it('a full disk ends a backup without harm, and a restore checks its room first @nightly', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 70_000, 4);
     await site.cluster.snapshot();
@@ -250,7 +250,7 @@ it('damage without a copy fails a run, and the advice leads to a point with all 
     expect(['a', 'a1', 'a2'].map((name) => site.holes(leader, name))).toEqual(['', '', '10000-20000']);
   }));
 
-it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s', (follow) =>
+it.each([false, true])('a run that may not delete parts ends, and prunes only once: follow=%s @nightly', (follow) =>
   inVault({}, async (vault) => {
     await vault.backUp();
     await vault.backUp();
@@ -263,7 +263,7 @@ it.each([false, true])('a run that may not delete parts ends, and prunes only on
   }),
 );
 
-it('a following backup that connects again goes on with its point, and pushes no older one out', () =>
+it('a following backup that connects again goes on with its point, and pushes no older one out @nightly', () =>
   inVault({}, async (vault, site) => {
     const { cluster, leader } = site;
     await vault.backUp();
@@ -281,7 +281,7 @@ it('a following backup that connects again goes on with its point, and pushes no
     await vault.expectRestore({}, new Map(site.lengths));
   }));
 
-it('a run goes on without the log between two points if the member has damage there', () =>
+it('a run goes on without the log between two points if the member has damage there @nightly', () =>
   inVault({}, async (vault, site) => {
     await vault.backUp();
     await site.fillLog();

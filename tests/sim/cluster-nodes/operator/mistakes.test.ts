@@ -112,7 +112,7 @@ it('a founder never serves beside the cluster that has grown from it', () =>
     expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
   }));
 
-it('members that have all moved at once say that they need peers', () =>
+it('members that have all moved at once say that they need peers @nightly', () =>
   run(3, async (operator) => {
     for (const machine of operator.members) {
       machine.node.kill();
@@ -175,7 +175,7 @@ it('a second empty disk does not go on with what a lagging member has while the 
     expect(cluster.leader).toBeUndefined();
   }));
 
-it('restored members start as soon as their settings agree', () =>
+it('restored members start as soon as their settings agree @nightly', () =>
   run(3, async (operator) => {
     const { cluster, members } = operator;
     const [a, b] = members as Three;

@@ -21,12 +21,12 @@ it('finds the loss if a vote is no promise', () => {
   expect(() => search({ concurrency: 'all', terms: 2, entries: 1 })).toThrow('without a committed entry');
 });
 
-it('finds the loss if empty terms are forgotten', () => {
+it('finds the loss if empty terms are forgotten @nightly', () => {
   forgetEmptyTerms();
   expect(() => search({ concurrency: 'pairs', terms: 4, entries: 1 })).toThrow('without a committed entry');
 });
 
-it('finds two quorums if a leader changes the members before a quorum has stored its term', () => {
+it('finds two quorums if a leader changes the members before a quorum has stored its term @nightly', () => {
   jest.spyOn(Member.prototype, 'mayChangeMembers', 'get').mockImplementation(function (this: Member) {
     return this.role.name === 'LEADER';
   });
@@ -35,7 +35,7 @@ it('finds two quorums if a leader changes the members before a quorum has stored
   );
 });
 
-it('finds a member that ends by an undone move, if addresses outlive their change', () => {
+it('finds a member that ends by an undone move, if addresses outlive their change @nightly', () => {
   const { withMovesOf } = addresses;
   jest
     .spyOn(addresses, 'withMovesOf')

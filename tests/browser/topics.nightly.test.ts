@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by browser/streams for the page, and cluster/topics for the data of the view.
+/** The page beside two topic servers that have the same cluster id, and a topic of the same name. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, type TopicClient } from '@aeron/topics';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { Viewer } from './support/viewer.ts';
+
+const PROGRAM = join(__dirname, '../../packages/topics/dist/bin/aeron-topics.js');
+const SECRET = 'confidential';
+
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+const root = mkdtempSync(join(tmpdir(), 'aeron-view-topics-'));
+const cleanUps: (() => unknown)[] = [() => rmSync(root, { recursive: true, force: true })];
+
+async function serve(name: string): Promise<TopicClient> {
+  const self = await freeAddress();
+  const places = ['--directory', join(root, name), `-Daeron.dir=${join(root, `${name}-driver`)}`];
+  const member = new Child(PROGRAM, ['serve', ...places, '--self', self]);
+  cleanUps.unshift(() => member.kill());
+  const client = await connect({ peers: [self], connectTimeoutMs: 90_000, errorHandler: () => undefined });
+  cleanUps.unshift(() => client.close());
+  return client;
+}
+
+afterAll(async () => {
+  for (const cleanUp of cleanUps) {
+    await cleanUp();
+  }
+});
+
+it('shows why consumers wait, for each cluster, and leads with the one that is stuck', async () => {
+  const viewer = await Viewer.launch();
+  cleanUps.unshift(() => viewer.close());
+  const [shop, bank] = [await serve('shop'), await serve('bank')];
+  const [hooks, others] = [await shop.topic('hooks'), await bank.topic('hooks')];
+  const stop = new AbortController();
+  const { signal } = stop;
+  await hooks.publish(SECRET, { key: `${SECRET}-key` });
+  for await (const _ of hooks.consume('journal')) {
+    break;
+  }
+  const workers = [
+    hooks.work('sender', { backoff: '1h', signal }, ({ offset }) => {
+      if (offset === 0) {
+        throw new Error(`${SECRET} error`);
+      }
+    }),
+    others.work('audit', { signal }, () => undefined),
+  ];
+  const publishing = setInterval(() => void hooks.publish(SECRET).catch(() => undefined), 100);
+  cleanUps.unshift(() => {
+    clearInterval(publishing);
+    stop.abort();
+    return Promise.allSettled(workers);
+  });
+
+  await viewer.open(join(root, 'shop-driver'), join(root, 'bank-driver'));
+  const { page } = viewer;
+  const findings = page.getByRole('region', { name: 'Findings' });
+  await viewer.sees(
+    /^\d+ problems? (\d+ notices? )?critical The consumer journal .* stuck: no instance runs/,
+    findings,
+  );
+  await viewer.press(/^Show: The consumer journal/);
+  const cardOf = (title: string, { cluster }: TopicClient) =>
+    page.getByRole('region', { name: `${title}Cluster 0 (${cluster.historyId})`, exact: true });
+  const card = cardOf('Topics of ', shop);
+  await viewer.sees(/hooks journal stuck no instance runs.* hooks sender \w+ 1 message waiting for a retry 1 /, card);
+  await viewer.sees(/Published to hooks [1-9][\d.]*\/s Done journal 0\/s sender [1-9][\d.]*\/s/, card);
+  await card.getByRole('img', { name: /^Lag in messages over time, at most [1-9]/ }).waitFor();
+  await viewer.sees(/Dead letters hooks audit up to date – 1 0\/s 0 – 0 Published/, cardOf('Topics of ', bank));
+  await viewer.screenshot('topics', 8000);
+  expect(await findings.textContent()).not.toContain('consumer sender');
+  const answer = await page.waitForResponse((response) => response.request().resourceType() === 'fetch');
+  expect(await answer.text()).toContain('"name":"sender"');
+  expect(await answer.text()).not.toContain(SECRET);
+
+  await viewer.press(/^Clusters/);
+  for (const client of [shop, bank]) {
+    await viewer.sees(/Member 0 leads/, cardOf('', client));
+    expect(await cardOf('', client).getByRole('article').count()).toBe(1);
+  }
+  expect(viewer.complaints).toEqual([]);
+});

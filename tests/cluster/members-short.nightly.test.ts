@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by sim/cluster-nodes/members and members-faults.
+/**
+ * The short form of members.nightly.test.ts. It has no limit for the wait of a call, because the machine may be busy.
+ */
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';
+
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+jest.setTimeout(2 * LIMIT_MS);
+
+it('two members join a single one, which is then removed, and each call counts once', async () => {
+  await using cluster = await MemberChanges.plan();
+  await cluster.found();
+  await cluster.add(2);
+  await cluster.removeOldest();
+  await cluster.check();
+});

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by sim/typed/standby.
+/**
+ * The calls of the guide's "Read at a standby", on real processes. tests/sim/typed/standby.slow.test.ts has the faults.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClusterTool } from '@aeron/cluster';
+import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+import { LIMIT_MS } from './support/member-changes.ts';
+
+jest.setTimeout(LIMIT_MS);
+
+const ledger = defineService({ version: 1, events: { paid: v.string() } })
+  .command('pay', v.string(), () => undefined)
+  .query('balance', v.string(), () => 0);
+
+const folder = mkdtempSync(join(tmpdir(), 'aeron-standby-'));
+const members: Child[] = [];
+
+afterAll(async () => {
+  await Promise.all(members.filter(({ isRunning }) => isRunning).map((member) => member.kill()));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function start(self: string, more: Partial<ServeOptions> = {}): void {
+  const directory = join(folder, String(members.length));
+  const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, ...more };
+  const program = join(__dirname, 'programs', 'ledger-member.mjs');
+  members.push(new Child(program, [JSON.stringify(options)]));
+}
+
+it('a standby serves queries and events, also after its leader has died', async () => {
+  const [leader, standby] = [await freeAddress(), await freeAddress()];
+  start(leader);
+  await using client = await connect(ledger, { peers: [leader], connectTimeoutMs: LIMIT_MS });
+  const lines: string[] = [];
+  const tool = new ClusterTool(join(folder, '0', 'cluster'), { print: (line) => lines.push(line) });
+  expect([await tool.run('add-member', standby, 'standby'), lines]).toEqual([0, expect.anything()]);
+  start(standby, { join: leader });
+  await using reader = await connect(ledger, { standby, connectTimeoutMs: LIMIT_MS });
+  await client.pay('ann');
+  for await (const event of reader.events.read()) {
+    expect([event.data, event.checkpoint]).toEqual(['ann', (await client.status()).checkpoint]);
+    break;
+  }
+  await until(async () => (await reader.balance('ann')).ageMs < 1000, 'a low age', LIMIT_MS);
+  await expect(connect(ledger, { standby: leader })).rejects.toMatchObject({ code: 'CLUSTER_NOT_STANDBY' });
+
+  await client.close();
+  await members[0]?.kill();
+  const killedMs = performance.now();
+  await until(() => performance.now() > killedMs + 1000, 'the state to age', LIMIT_MS);
+  const { value, ageMs } = await reader.balance('ann');
+  expect([value, ageMs > 1000]).toEqual([1, true]);
+  await expect(reader.balance('ann', { maxAgeMs: 1000 })).rejects.toMatchObject({ code: 'TOO_OLD' });
+});

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by sim/topics/consumers, cluster/gateway/http and the unit tests of rights.
+/** An operator gives and takes rights on a topic server with keys. Each test goes on from the one before. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect } from '@aeron/topics';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 200_000;
+const PACKAGES = join(__dirname, '..', '..', 'packages');
+const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');
+const CLUSTER_TOOL = join(PACKAGES, 'cluster/dist/bin/cluster-tool.js');
+const KEY_TOOL = join(PACKAGES, 'driver/dist/bin/aeron-key.js');
+const ROLES = { node: 'member', shop: 'client', office: 'client', backup: 'replica' };
+
+type Caller = keyof typeof ROLES;
+
+jest.setTimeout(LIMIT_MS);
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+const root = mkdtempSync(join(tmpdir(), 'aeron-topics-keys-'));
+const securityPeersFile = join(root, 'peers.txt');
+const keyOf = (caller: string): string => join(root, `${caller}.key`);
+let self: string;
+let member: Child;
+
+function start(caller: Caller, ...args: string[]): Child {
+  return new Child(PROGRAM, [
+    ...args,
+    '--security-key-file',
+    keyOf(caller),
+    '--security-peers-file',
+    securityPeersFile,
+  ]);
+}
+
+function serve(): void {
+  member = start('node', 'serve', '--self', self, '--directory', join(root, 'data'), `-Daeron.dir=${root}/driver`);
+}
+
+/** @returns the exit status and the output, with one space between columns. */
+async function tool(caller: Caller, words: string): Promise<string> {
+  const { code, stdout, stderr } = await start(caller, ...words.split(' '), '--peers', self, '--timeout', '100s').ended;
+  return `${code} ${stdout}${stderr}`.replaceAll(/ +/g, ' ');
+}
+
+async function run(program: string, ...args: string[]): Promise<void> {
+  expect(await new Child(program, args).ended).toMatchObject({ code: 0 });
+}
+
+const connectAs = (caller: Caller) =>
+  connect({ peers: [self], securityKeyFile: keyOf(caller), securityPeersFile, connectTimeoutMs: LIMIT_MS });
+
+beforeAll(async () => {
+  for (const [caller, role] of Object.entries(ROLES)) {
+    await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--peers', securityPeersFile);
+  }
+  self = await freeAddress();
+  serve();
+});
+
+afterAll(async () => {
+  await member?.kill();
+  rmSync(root, { recursive: true, force: true });
+});
+
+it('a client has no right until a member grants one', async () => {
+  expect(await tool('shop', 'create trips')).toMatch(/^1 .*may not do this.*aeron-topics grant shop /);
+  expect(await tool('shop', 'grant shop all *')).toMatch(/^1 .*this call is for operators/);
+  expect(await tool('node', 'grant shop create trip*')).toBe('0 CALLER RIGHTS TOPICS\nshop create trip*\n');
+  expect(await tool('shop', 'create trips')).toMatch(/^0 .*OWNER ACCESS\ntrips .* shop -\n$/);
+  expect(await tool('office', 'list --json')).toBe('0 ');
+});
+
+it("a backup's key can't publish, whatever it was granted", async () => {
+  expect(await tool('node', 'grant backup all *')).toMatch(/^0 /);
+  expect(await tool('backup', 'publish trips forged')).toMatch(/^1 .*The key of a replica changes nothing/);
+});
+
+it('grants survive a restart, from the snapshot and from the log', async () => {
+  await run(CLUSTER_TOOL, join(root, 'data', 'cluster'), 'snapshot');
+  await tool('node', 'grant office publish,read,consume trips');
+  await tool('node', 'revoke backup all *');
+  member.signal('SIGTERM');
+  await member.ended;
+  serve();
+  expect(await tool('node', 'grants')).toBe(
+    '0 CALLER RIGHTS TOPICS\noffice publish,read,consume trips\nshop create trip*\n',
+  );
+  expect(await tool('office', 'publish trips one')).toBe('0 published: count=1 lastOffset=0\n');
+});
+
+it('revoke ends a loop that runs', async () => {
+  await using client = await connectAs('office');
+  const loop = (await client.topic('trips')).consume('journal')[Symbol.asyncIterator]();
+  await loop.next();
+  const next = loop.next().catch((error) => error);
+  expect(await tool('node', 'revoke office read trips')).toMatch(/^0 .*\noffice publish,consume trips\n$/);
+  expect(await next).toMatchObject({ code: 'FORBIDDEN' });
+});
+
+it('remove-caller passes on or deletes what a caller holds', async () => {
+  expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 4\.1 KiB .*\nshop 1 0 0 B/);
+  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers may use a topic of this caller/);
+  expect(await tool('node', 'remove-caller shop --heir office')).toBe(
+    '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',
+  );
+  expect(await tool('office', 'tail trips --end now')).toMatch(/^0 0 .* one\n$/);
+  expect(await tool('node', 'remove-caller office --force')).toBe(
+    '0 deleted: topics=1 consumers=1\nrevoked: grants=1\n',
+  );
+  expect(await tool('node', 'list --json')).toBe('0 ');
+  expect(await tool('node', 'remove-caller ofice')).toMatch(/warning: the caller had no topic/);
+});
+
+it('create warns of a size that the share of the owner does not allow', async () => {
+  expect(await tool('node', 'create huge --max-bytes 1000000g')).toMatch(/warning: publishing will stop/);
+});

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by system/log-memory.
+/** Our driver gives back the pages of logs that clients of the reference write and read. */
+import { heldByLogs } from '../support/held-memory.ts';
+import { freePort } from '../support/ports.ts';
+import { eventually } from './support/clients.ts';
+import { NEWEST_VERSION } from './support/reference-versions.ts';
+import { Setting } from './support/setting.ts';
+
+const MIB = 1024 * 1024;
+/** More than the three terms of a log. */
+const RUN = { first: 0, count: 4000, minLength: 3000, maxLength: 4000, seed: 5 };
+
+(process.platform === 'linux' ? it : it.skip)(
+  'logs of Java clients hold at most 1 MiB when they rest, and carry messages afterwards',
+  async () => {
+    const setting = new Setting(NEWEST_VERSION);
+    try {
+      const driver = await setting.driver('aeronmd');
+      const [publisher, subscriber] = await Promise.all([
+        setting.client('reference', driver),
+        setting.client('reference', driver),
+      ]);
+      const channels = { ipc: 'aeron:ipc?', udp: `aeron:udp?endpoint=127.0.0.1:${await freePort()}|` };
+      for (const [name, channel] of Object.entries(channels)) {
+        await subscriber.addSubscription(name, `${channel}sparse=true`, 1);
+        await publisher.addPublication(name, `${channel}term-length=4m|sparse=true`, 1);
+        await publisher.awaitConnected(name);
+        await subscriber.awaitImages(name, 1);
+      }
+      const transfer = async (): Promise<void> => {
+        for (const name of Object.keys(channels)) {
+          await Promise.all([publisher.publish(name, RUN), subscriber.consume(name, RUN)]);
+        }
+      };
+      await transfer();
+      await eventually('small logs', async () => Math.max(...heldByLogs(driver.directory)) <= MIB);
+      expect(heldByLogs(driver.directory)).toHaveLength(3);
+      await transfer();
+    } finally {
+      await setting.close();
+    }
+  },
+  120_000,
+);

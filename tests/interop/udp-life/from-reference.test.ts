@@ -1,4 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-import { describeLife } from './suite.ts';
-
-describeLife('reference', 'aeronmd');
