@@ -8,6 +8,7 @@ import { connect } from '@aeron/topics';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
 const LIMIT_MS = 200_000;
@@ -119,4 +120,10 @@ it('remove-caller passes on or deletes what a caller holds', async () => {
 
 it('create warns of a size that the share of the owner does not allow', async () => {
   expect(await tool('node', 'create huge --max-bytes 1000000g')).toMatch(/warning: publishing will stop/);
+});
+
+it("a lone member warns that a backup's key won't do", async () => {
+  expect((await member.kill()).stderr).not.toContain('does not list its key');
+  member = start('backup', 'serve', '--self', self, '--directory', join(root, 'other'), `-Daeron.dir=${root}/driver2`);
+  await until(() => member.stderr.includes('does not list its key as a member: role=replica'), 'the warning');
 });

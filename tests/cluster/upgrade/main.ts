@@ -85,6 +85,7 @@ await expectLevel(oldLevel, undefined);
 await restart(2, 'new', 'SIGTERM');
 await until(async () => (await operator.status()).engineLevel === NEW_LEVEL, 'the level has risen');
 await expectLevel(NEW_LEVEL, 'new');
+await until(() => members[0]?.stderr.includes('the engine level has risen'), 'member 0 says so');
 
 await stop(0, 'SIGTERM');
 match((await start(0, 'old').ended).stderr, /too old for the engine level/);

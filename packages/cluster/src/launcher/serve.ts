@@ -9,8 +9,9 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform, preferArenas, type SettingsTable } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { nodePlatform, preferArenas, resolveSettings, type SettingsTable } from '@aeron/core/internal';
+import { inspectKeys, securitySettings } from '@aeron/driver/internal';
 import type { GatewayOptions } from '@aeron/gateway';
 import type { Definition, Shape } from '@aeron/services/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
@@ -171,6 +172,9 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
   const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
+  if (stored().peers.length === 1) {
+    checkOwnRole(sources, errorHandler);
+  }
   return {
     memberId: stored().memberId,
     gatewayUrl,
@@ -189,6 +193,15 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** Other members would refuse such a key, and say so. A lone one leads and looks healthy, but no client hears it. */
+function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
+  const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
+  if (role !== 'member') {
+    const text = `calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
+    onError(new AeronError('SECURITY', text, { category: 'WARN' }));
+  }
 }
 
 /** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */

@@ -34,8 +34,10 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
 export function holdLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
   return withService(call, 'admin.holdLevel', async (calls) => {
     const level = await calls.command('aeron.holdLevel', undefined, { isHeld }, { signal: call.signal });
-    const future = isHeld ? 'stays until release-level' : 'rises when all voters can run a higher one';
-    call.print(`the engine level is ${level}, and ${future}`, { level, isHeld });
+    const text = isHeld
+      ? `the engine level is ${level}, and stays until release-level`
+      : `engine level ${level} is no longer held. If all voters can run a higher one, it rises now, and there is no way back. \`members\` shows it`;
+    call.print(text, { level, isHeld });
   });
 }
 

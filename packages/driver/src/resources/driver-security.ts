@@ -12,8 +12,10 @@ import { TransportSecurity } from '../security/transport-security.ts';
 import type { AgentResources } from '../shared/driver-resources.ts';
 import { NO_OWNER } from '../status/system-counters.ts';
 
+export type KeySettings = Pick<DriverConfig, 'securityKeyFile' | 'securityPeersFile'>;
+
 /** @returns undefined for a driver without keys. */
-export function keyPaths({ securityKeyFile, securityPeersFile }: DriverConfig): KeyPaths | undefined {
+export function keyPaths({ securityKeyFile, securityPeersFile }: KeySettings): KeyPaths | undefined {
   return securityKeyFile === undefined || securityPeersFile === undefined
     ? undefined
     : { securityKeyFile, securityPeersFile };

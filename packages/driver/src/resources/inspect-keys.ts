@@ -4,13 +4,12 @@ import type { KeyRole } from '@aeron/codecs/internal';
 import { decodeKey, encodeKey, fingerprintOf } from '@aeron/codecs/internal';
 import type { Platform, SocketAddress } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
-import type { DriverConfig } from '../config/driver-config.ts';
 import { type Keys, readKeys } from '../security/key-files.ts';
 import { TICK_MS } from '../security/limits.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
-import { eachCounter, keyPaths } from './driver-security.ts';
+import { eachCounter, type KeySettings, keyPaths } from './driver-security.ts';
 
 /** Long enough for the other driver to explain a wrong key in its error log. */
 const PROBE_MS = 2500;
@@ -35,7 +34,7 @@ export interface KeyInspection {
  * @returns undefined for a driver without keys.
  * @throws ConfigurationError if the files can't be used.
  */
-export function inspectKeys(config: DriverConfig, platform: Platform): KeyInspection | undefined {
+export function inspectKeys(config: KeySettings, platform: Platform): KeyInspection | undefined {
   const paths = keyPaths(config);
   if (paths === undefined) {
     return undefined;

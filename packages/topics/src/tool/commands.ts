@@ -102,8 +102,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     usage: '<topic>',
     doc: 'Deletes a topic, with its messages, its consumers and its dead letters.',
     async run(call, name) {
-      await (await open(call, name)).delete({ signal: call.signal });
-      await show(call, [{ topic: name, isDeleted: true }], () => [`deleted the topic ${name}`]);
+      const topic = await open(call, name);
+      // After a mistake, this is the time for `restore --to`.
+      const existedAt = new Date().toISOString();
+      await topic.delete({ signal: call.signal });
+      await show(call, [{ topic: name, isDeleted: true, existedAt }], () => [
+        `deleted the topic ${name}: existedAt=${existedAt}`,
+      ]);
     },
   },
   publish: {

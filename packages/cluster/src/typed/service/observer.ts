@@ -79,6 +79,8 @@ export class Observer {
   /** Undefined stands for a counter that the driver has refused. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
+  /** As last seen. It is 0 until the first version has begun. */
+  #engineLevel = 0;
   #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
@@ -175,6 +177,7 @@ export class Observer {
   #publish(): void {
     this.#timer = undefined;
     this.#checkHeap();
+    this.#reportLevel();
     let samples: Map<string, number>;
     try {
       samples = new Map(this.#samples());
@@ -231,6 +234,15 @@ export class Observer {
     if (!this.#cluster.aeron.isClosed) {
       this.#cluster.context.onError(error);
     }
+  }
+
+  #reportLevel(): void {
+    const { engineLevel } = this.#state.scalars;
+    if (this.#engineLevel !== 0 && engineLevel > this.#engineLevel) {
+      const text = `the engine level has risen, so releases that lack it no longer start: engineLevel=${engineLevel}`;
+      this.#cluster.context.notice(text);
+    }
+    this.#engineLevel = engineLevel;
   }
 
   #checkHeap(): void {
