@@ -72,8 +72,8 @@ export interface ClusterNodeOptions {
 }
 
 export interface RunningNode extends Part {
-  /** Lets a leader hand over before `close`, which then does not try again. It never rejects. */
-  handOver(): Promise<void>;
+  /** Transfers leadership ahead of `close`, which then does not try again. It never rejects. */
+  prepareClose(): Promise<void>;
 }
 
 /**
@@ -94,11 +94,11 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   const closed = Promise.race(parts.map((part) => part.closed)).finally(close);
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
-  const handOver = async (): Promise<void> => {
+  const prepareClose = async (): Promise<void> => {
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
-  return { closed, handOver, close: () => closing ?? handOver().then(close) };
+  return { closed, prepareClose, close: () => closing ?? prepareClose().then(close) };
 }
 
 class NodeLauncher {

@@ -65,7 +65,7 @@ export async function runNodeThread({
   const close = (): Promise<void> => node.close().then(() => node.closed);
   return {
     server: { closed: node.closed, close, fail: close, closeNow: () => undefined },
-    handOver: node.handOver,
+    prepareClose: node.prepareClose,
   };
 }
 

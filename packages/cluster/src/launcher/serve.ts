@@ -162,7 +162,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
       gatewayUrl = started.url;
       // Its clients move on after a leadership transfer, so that no call waits for both (ADR 288).
-      return { closed: started.closed, close: () => node.handOver().then(started.close) };
+      return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
   ]);
   const clients = new Set<ServiceClient<S>>();
@@ -312,5 +312,5 @@ async function startMember(
     await close([node]);
   }
   const closed = Promise.race([node.closed, failed]).finally(() => close([node]));
-  return { closed, handOver: () => node.handOver(), close: () => closeInReverse([node]).then(() => closed) };
+  return { closed, prepareClose: () => node.prepareClose(), close: () => closeInReverse([node]).then(() => closed) };
 }

@@ -30,7 +30,7 @@ export interface ServerThread<Data, Message> {
 export interface StartedServer {
   readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
   /** Passes the work of the server on to others, when its owner asks for that. It must not reject. */
-  readonly handOver?: () => Promise<void>;
+  readonly prepareClose?: () => Promise<void>;
   /** Plain data about the running server for its owner. */
   readonly info?: unknown;
 }
@@ -46,7 +46,7 @@ export async function serveServerThread<Data, Message>(
 ): Promise<void> {
   const post = (message: FromThread): void => context.post(message);
   let server: StartedServer['server'] | undefined;
-  let handOver: StartedServer['handOver'];
+  let prepareClose: StartedServer['prepareClose'];
   let threads: RelayedThreads | undefined;
   let isCloseWanted = false;
   let onDone: (() => void) | undefined;
@@ -57,8 +57,8 @@ export async function serveServerThread<Data, Message>(
         isCloseWanted = true;
         void server?.close();
         break;
-      case 'hand-over':
-        void Promise.resolve(handOver?.()).then(() => post({ kind: 'handed-over' }));
+      case 'prepare-close':
+        void Promise.resolve(prepareClose?.()).then(() => post({ kind: 'prepared' }));
         break;
       case 'fail':
         void server?.fail?.(errorFromData(received.error));
@@ -87,7 +87,7 @@ export async function serveServerThread<Data, Message>(
       },
     });
     server = started.server;
-    handOver = started.handOver;
+    prepareClose = started.prepareClose;
     // After a crash of the thread, its sockets and files would stay open in the process, and its clients would wait.
     context.onExit(() => started.server.closeNow());
     post({ kind: 'ready', info: started.info });

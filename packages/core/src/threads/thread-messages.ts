@@ -22,15 +22,15 @@ export type FromThread =
   | { readonly kind: 'message'; readonly message: unknown }
   /** The server waits for `done`. */
   | { readonly kind: 'call' }
-  | { readonly kind: 'handed-over' }
+  | { readonly kind: 'prepared' }
   | { readonly kind: 'thread-request'; readonly request: ThreadRequest }
   | { readonly kind: 'closed'; readonly error?: ErrorData };
 
 /** To the thread that runs agents. */
 export type ToThread =
   | { readonly kind: 'close' }
-  /** Before `close`: the server passes its work on to others, and goes on running. It answers `handed-over`. */
-  | { readonly kind: 'hand-over' }
+  /** Before `close`: the server passes its work on to others, and goes on running. It answers `prepared`. */
+  | { readonly kind: 'prepare-close' }
   /** Closes the server because of an error outside of it. */
   | { readonly kind: 'fail'; readonly error: ErrorData }
   | { readonly kind: 'done' }

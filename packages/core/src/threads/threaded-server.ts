@@ -65,7 +65,7 @@ export class ThreadedServer {
   readonly #agentThreads: ThreadRelay;
   readonly #handlers: ThreadHandlers;
   #onReady: () => void = () => undefined;
-  #onHandedOver: () => void = () => undefined;
+  #onPrepared: () => void = () => undefined;
   #isReady = false;
   #failure: Error | undefined;
   /** Whether the server has closed its agents and released its files. */
@@ -100,18 +100,18 @@ export class ThreadedServer {
     return this.#closeTimer !== undefined;
   }
 
-  /** Waits for `handOver` of the server, unless its thread ends or hangs. One call at a time. It never rejects. */
-  async handOver(): Promise<void> {
+  /** Waits for `prepareClose` of the server, unless its thread ends or hangs. One call at a time. It never rejects. */
+  async prepareClose(): Promise<void> {
     if (this.isClosing || this.#hasExited) {
       return;
     }
     const { scheduler } = this.#platform;
-    const timer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onHandedOver(), false);
-    const handedOver = new Promise<void>((resolve) => {
-      this.#onHandedOver = resolve;
+    const timer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onPrepared(), false);
+    const prepared = new Promise<void>((resolve) => {
+      this.#onPrepared = resolve;
     });
-    this.#post({ kind: 'hand-over' });
-    await Promise.race([handedOver, this.#thread.exited]);
+    this.#post({ kind: 'prepare-close' });
+    await Promise.race([prepared, this.#thread.exited]);
     scheduler.cancel(timer);
   }
 
@@ -154,8 +154,8 @@ export class ThreadedServer {
       case 'call':
         void this.#handlers.onCall?.().then(() => this.#post({ kind: 'done' }));
         break;
-      case 'handed-over':
-        this.#onHandedOver();
+      case 'prepared':
+        this.#onPrepared();
         break;
       case 'thread-request':
         this.#agentThreads.onRequest(message.request);
