@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AtomicBuffer, CountersReader } from '@aeron/core/internal';
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { AtomicBuffer, COUNTER_REFERENCE_ID_OFFSET, CountersReader, counterOffset } from '@aeron/core/internal';
 import { hasClientThreadEnded, putClientThread } from './client-thread.ts';
 
 const COUNTER_ID = 3;
@@ -22,6 +24,26 @@ describe('the thread of a client', () => {
     putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });
     expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE, THREAD_ID))).toBe(false);
     expect(hasClientThreadEnded(counters, COUNTER_ID, hostWith(NAMESPACE))).toBe(true);
+  });
+
+  it('is never taken for ended while the client stores it', async () => {
+    const memory = new SharedArrayBuffer(128 * 8);
+    const counters = new CountersReader(AtomicBuffer.allocate(512 * 8), new AtomicBuffer(memory));
+    putClientThread(counters, COUNTER_ID, { threadId: THREAD_ID, pidNamespace: NAMESPACE });
+    const field = new BigInt64Array(memory, counterOffset(COUNTER_ID) + COUNTER_REFERENCE_ID_OFFSET, 1);
+    const storeAgain = `
+      const { workerData: field, parentPort } = require('node:worker_threads');
+      const [id] = field;
+      for (parentPort.postMessage('runs'); ; ) Atomics.xor(field, 0, id);`;
+    const writer = new Worker(storeAgain, { eval: true, workerData: field });
+    await once(writer, 'message');
+    const host = hostWith(NAMESPACE, THREAD_ID);
+    let endedCount = 0;
+    for (const endMs = Date.now() + 1000; Date.now() < endMs; ) {
+      endedCount += Number(hasClientThreadEnded(counters, COUNTER_ID, host));
+    }
+    await writer.terminate();
+    expect(endedCount).toBe(0);
   });
 
   it('is assumed to run by a driver in another PID namespace', () => {

@@ -149,7 +149,7 @@ export class CountersReader {
 
   /** The reference id with all 64 bits. */
   getCounterReferenceIdBigInt(counterId: number): bigint {
-    return this.valuesBuffer.getBigInt64(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
+    return this.valuesBuffer.getBigInt64Volatile(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
   }
 
   /** One of CounterState. */
