@@ -14,7 +14,7 @@ import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { until } from '../support/until.ts';
 import { HEALTH_PORT, type Machine, timed } from './machine.ts';
-import type { Workload } from './workload.ts';
+import { FAULT_CODES, type Workload } from './workload.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const ACCOUNTS = ['ann', 'bob'];
@@ -138,7 +138,7 @@ export class ExchangeWorkload implements Workload {
         const price = random.nextBetween(95, 105) + (side === 'asks' ? 3 : 0);
         const order = { account, symbol: 'ACME', side, price, quantity: random.nextBetween(1, 50), ttlMs: 3000 };
         const options = { idempotencyKey: `order ${this.#orderCount++}`, timeoutMs: CALL_TIMEOUT_MS };
-        const { id, filled } = await repeatAfter(['TIMEOUT'], () => this.#as(account).place(order, options));
+        const { id, filled } = await repeatAfter(FAULT_CODES, () => this.#as(account).place(order, options));
         assert(!this.#fills.has(id), `two orders have the same id: id=${id}`);
         this.#fills.set(id, filled);
         this.answerCount++;
@@ -148,7 +148,7 @@ export class ExchangeWorkload implements Workload {
   }
 
   async #activate(): Promise<void> {
-    await repeatAfter(['TIMEOUT', 'NOT_READY'], () => this.#as('operator').activate(2));
+    await repeatAfter([...FAULT_CODES, 'NOT_READY'], () => this.#as('operator').activate(2));
     console.log(timed('version 2 is active'));
   }
 

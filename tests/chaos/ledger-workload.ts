@@ -13,7 +13,7 @@ import { type Ledger, toJson } from '../../samples/src/ledger/journal.ts';
 import { FEE_ACCOUNT, v2 } from '../../samples/src/ledger/ledger.ts';
 import { until } from '../support/until.ts';
 import { HEALTH_PORT, type Machine } from './machine.ts';
-import type { Workload } from './workload.ts';
+import { FAULT_CODES, type Workload } from './workload.ts';
 
 const PROGRAM = join(import.meta.dirname, '..', '..', 'samples', 'dist', 'ledger-member.js');
 const HTTP_PORT = 8000;
@@ -147,7 +147,7 @@ export class LedgerWorkload implements Workload {
         if (v2.isError(error, 'NO_FUNDS')) {
           return 'refused';
         }
-        if (!(error instanceof CallError && error.code === 'TIMEOUT')) {
+        if (!(error instanceof CallError && FAULT_CODES.includes(error.code))) {
           throw error;
         }
       }
@@ -183,7 +183,7 @@ export class LedgerWorkload implements Workload {
     })
       .then((response) => response.json() as Promise<{ fee?: string; code?: string }>)
       .catch(() => undefined); // the member is down
-    if (answer === undefined || answer.code === 'TIMEOUT' || answer.code === 'CLOSED') {
+    if (answer === undefined || FAULT_CODES.includes(answer.code ?? '') || answer.code === 'CLOSED') {
       return undefined;
     }
     assert(answer.fee !== undefined || answer.code === 'NO_FUNDS', JSON.stringify(answer));

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Machine } from './machine.ts';
 
+/**
+ * The errors that the faults of a round may cause. With one member cut off and the disk of another one full, no
+ * majority has its reserve (ADR 259). After each round, calls must succeed again.
+ */
+export const FAULT_CODES: readonly string[] = ['TIMEOUT', 'DISK_FULL'];
+
 /** A service with its clients, and the check of what they have seen. */
 export interface Workload {
   /** The arguments of Node that run a member. It answers health requests at HEALTH_PORT. */
