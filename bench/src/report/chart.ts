@@ -51,7 +51,10 @@ export function writeTopicsAndTailChart(root: string, topics: Samples, tail: Tai
       const ratio = medianOf(topics, OURS, `topics.${key}`) / medianOf(topics, 'NATS', `topics.${key}`);
       return { job: `topics: ${name}`, ratio: isMoreBetter ? ratio : 1 / ratio };
     }),
-    ...TAIL_PAIRS.map(([name, ours, nats]) => ({ job: `p99 at 10 MB/s: ${name}`, ratio: p99Of(nats) / p99Of(ours) })),
+    ...TAIL_PAIRS.filter(([, ours, nats]) => ours in tail && nats in tail).map(([name, ours, nats]) => ({
+      job: `p99 at 10 MB/s: ${name}`,
+      ratio: p99Of(nats) / p99Of(ours),
+    })),
   ];
   return writeBars(join(root, 'docs', 'images', 'topics-and-tail.svg'), bars, {
     width: 860,
