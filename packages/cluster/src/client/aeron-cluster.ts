@@ -106,6 +106,8 @@ export class AeronCluster {
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
+  /** A repeated close notice has a stream of its own, so it can overtake the last messages. It waits here for them. */
+  #earlyCloseEvent: ClusterSessionEvent | undefined;
   #ingress: MemberIngress;
   /** The publications to all members, while the client has no leader. */
   #members: IngressMembers | undefined;
@@ -330,6 +332,9 @@ export class AeronCluster {
     if (this.#egressImage.isClosed && (this.state === 'CONNECTED' || this.state === 'AWAIT_NEW_LEADER_CONNECTION')) {
       this.#awaitNewLeader();
     }
+    if (this.#earlyCloseEvent !== undefined && !this.isClosed && !this.#mayHaveLastMessages()) {
+      this.#onSessionEvent(this.#earlyCloseEvent, this.#egressImage);
+    }
     return fragments + this.pollStateChanges();
   }
 
@@ -413,13 +418,22 @@ export class AeronCluster {
     return false;
   }
 
-  #onSessionEvent({ code, detail, ...event }: ClusterSessionEvent, image: Image): void {
+  #mayHaveLastMessages(): boolean {
+    return this.state === 'CONNECTED' && !this.#egressImage.isEndOfStream;
+  }
+
+  #onSessionEvent(event: ClusterSessionEvent, image: Image): void {
+    const { code, detail, leadershipTermId } = event;
     if (code === 'CLOSED') {
+      if (image !== this.#egressImage && leadershipTermId === this.leadershipTermId && this.#mayHaveLastMessages()) {
+        this.#earlyCloseEvent = event;
+        return;
+      }
       this.#end(`the cluster has closed the session: ${detail}`);
     } else if (code === 'OK') {
       this.#egressImage = image;
     }
-    this.#listener.onSessionEvent?.({ code, detail, ...event });
+    this.#listener.onSessionEvent?.(event);
   }
 
   /**
