@@ -180,7 +180,7 @@ export class Initiator {
   }
 
   #beginAttempt(link: Link, nowMs: number): void {
-    const { dependencies } = this.#table;
+    const { dependencies, policy } = this.#table;
     const { lastPeer, name } = link;
     if (link.attemptCount++ === 0) {
       link.firstAttemptMs = nowMs;
@@ -193,7 +193,9 @@ export class Initiator {
     // A peer that came by itself comes again by itself if it has another key.
     const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
     link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
-    const isWorthReport = lastPeer === undefined && !link.wasReported && !link.mayBeSilent;
+    // A client that has asked for replies has shown that its keys work. It may have ended since, which is no fault.
+    const hasProvenKeys = lastPeer !== undefined || policy.keyName !== undefined;
+    const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
     if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {
       link.wasReported = true;
       dependencies.explain('unanswered', `address=${name.address} port=${name.port}`);

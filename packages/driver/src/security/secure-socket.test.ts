@@ -394,6 +394,16 @@ describe('keys', () => {
     expect(a.errors[0]).toMatch(/it is a client, and the channel is for members.*key=b /);
   });
 
+  it.each([
+    [undefined, 1],
+    ['b', 0],
+  ])('of a client that has ended cause a warning only if it has not asked for the stream: %s', (keyName, count) => {
+    const { scene, a, b } = pair(1, { audience: 'clients', isPublisher: true, keyName });
+    b.socket.close();
+    scene.elapse(60_000, () => a.send('x', b.address), 100);
+    expect(a.errors).toHaveLength(count);
+  });
+
   it('of clients are found among many', () => {
     const { scene, keys, a, b } = pair(1, { audience: 'clients', isPublisher: true });
     const others = Array.from({ length: 100 }, (_, i) => scene.key(`other${i}`, 'client'));

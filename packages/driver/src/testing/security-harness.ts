@@ -65,6 +65,7 @@ export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, pee
 export interface EndOptions {
   readonly port?: number;
   readonly audience?: Audience;
+  readonly keyName?: string | undefined;
   readonly isPublisher?: boolean;
   readonly publishedPorts?: readonly string[];
   readonly isPublishedToClients?: boolean;
@@ -99,7 +100,7 @@ export class SecureEnd {
     });
     this.address = { family: 'IPv4', address, port };
     const bind = { ...this.address, address: '0.0.0.0' };
-    this.socket = this.security.sockets(audience, isPublisher).open({ bind }) as SecureSocket;
+    this.socket = this.security.sockets(audience, isPublisher, options.keyName).open({ bind }) as SecureSocket;
   }
 
   /** Number of sessions with all peers, also those that are not confirmed. */
