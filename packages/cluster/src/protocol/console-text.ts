@@ -7,17 +7,18 @@ const CAUSE_DEPTH_LIMIT = 8;
 
 /**
  * The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a
- * service. A refusal of the settings needs none.
+ * service. A deliberate refusal, of the settings or of the data, needs none.
  */
 export function consoleText(error: Error): string {
   let origin = error;
   for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
     origin = origin.cause;
   }
+  const isRefusal = isAeronError(origin, 'CONFIGURATION') || isAeronError(origin, 'TERMINATED');
   const showsStack =
     origin !== error &&
     !isRestartRequest(error) &&
-    !(isAeronError(origin, 'CONFIGURATION') && !isAeronError(error, 'CLUSTER_SERVICE')) &&
+    !(isRefusal && !isAeronError(error, 'CLUSTER_SERVICE')) &&
     (!('code' in origin) || isAeronError(error, 'TERMINATED') || isAeronError(error, 'CLUSTER_SERVICE'));
   return showsStack ? `${error.message}\ncaused by ${origin.stack}` : error.message;
 }
