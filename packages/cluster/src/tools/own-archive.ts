@@ -2,7 +2,7 @@
 /** The media driver and archive that the backup commands run for themselves. */
 import { ArchivingMediaDriver } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
-import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import { randomAeronDirectory } from '@aeron/codecs/internal';
 import type { ClusterToolCall } from './tool-call.ts';
 
 /** All parts share one thread, so a slow disk or service must not look like a dead client. */
@@ -14,21 +14,19 @@ const DEFAULTS = {
   'aeron.publication.unblock.timeout': '700s',
 };
 
-function uniqueName({ platform }: ClusterToolCall): string {
-  return `cluster-tool-${platform.host.pid}-${Math.floor(platform.clock.nanoTime())}`;
-}
-
 /** A new path for temporary files. */
 export function scratchDirectoryOf(call: ClusterToolCall): string {
-  const { files, host } = call.platform;
-  return files.canonical(`${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`);
+  const { clock, files, host } = call.platform;
+  const name = `cluster-tool-${host.pid}-${Math.floor(clock.nanoTime())}`;
+  return files.canonical(`${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${name}`);
 }
 
 export function ownDriverOptions(call: ClusterToolCall) {
   const { platform, print } = call;
   return {
     platform,
-    aeronDirectoryName: `${defaultAeronDirectory(platform.host)}-${uniqueName(call)}`,
+    // If the command is killed, a later driver recognises a directory of this form, and deletes it.
+    aeronDirectoryName: randomAeronDirectory(platform.host),
     properties: { ...DEFAULTS, ...call.properties },
     errorHandler: (error: Error): void => print(error.message),
   };

@@ -13,6 +13,20 @@ const LIMIT_MS = 600_000;
 const LOG_SEGMENT = `${BACKUP}/archive/0-0.rec`;
 
 describe('cluster-tool', () => {
+  it('deletes the shared memory that a killed backup has left', () =>
+    onStage({ nodes: 1 }, async (stage) => {
+      const { cluster } = stage;
+      const { files } = cluster.world.platform(VAULT);
+      const platform = cluster.world.platform(VAULT);
+      await stage.send(1);
+      void stage.tool(VAULT, BACKUP, ['backup', 'node0:1'], { platform });
+      await cluster.advance(100);
+      platform.crash();
+      expect(files.list('/dev/shm')).toHaveLength(1);
+      expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^0 backup is complete/);
+      expect(files.list('/dev/shm')).toEqual([]);
+    }));
+
   it(
     'continues a backup, and restores terms that no query has named',
     () =>
