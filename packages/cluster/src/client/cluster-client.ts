@@ -48,7 +48,7 @@ import type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from 
 import { ClusterLink, type ClusterLinkListener, sessionFacts } from './cluster-link.ts';
 import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
-import { MessageQueue } from './message-queue.ts';
+import { MessageQueues } from './message-queue.ts';
 
 /**
  * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
@@ -64,7 +64,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #link: ClusterLink;
   readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;
-  readonly #queues = new Set<MessageQueue>();
+  readonly #queues = new MessageQueues((result) => {
+    this.#runner.wake();
+    return this.#link.aeron.waits.turns.pass(result);
+  });
   readonly #requests: PendingRequests<MessageBytes | MessageParts, ClusterMessage>;
   readonly #adminRequests: AdminRequests;
   #connectError: Error | undefined;
@@ -386,22 +389,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
-    const queue = new MessageQueue(
-      (ended) => {
-        this.#queues.delete(ended);
-        signal?.removeEventListener('abort', onAbort);
-      },
-      (result) => {
-        this.#runner.wake();
-        return this.#link.aeron.waits.turns.pass(result);
-      },
-    );
-    const onAbort = (): void => queue.end({ reason: signal?.reason });
-    this.#queues.add(queue);
-    signal?.addEventListener('abort', onAbort, { once: true });
-    if (signal?.aborted) {
-      onAbort();
-    } else if (this.#isClosed) {
+    const queue = this.#queues.open(signal);
+    if (this.#isClosed) {
       queue.end();
     }
     return queue;
@@ -514,9 +503,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.outages?.clear();
     this.#offers.close();
     this.#requests.failAll(closedError());
-    for (const queue of this.#queues) {
-      queue.end();
-    }
+    this.#queues.end();
     await this.#link.close();
     await deliveries.ended;
     await this.#link.closeOwnAeron();
@@ -543,9 +530,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     if (failure !== undefined) {
       this.#offers.close(failure);
       this.#requests.failAll(failure);
-      for (const queue of this.#queues) {
-        queue.end({ reason: failure });
-      }
+      this.#queues.end({ reason: failure });
     }
     return workCount;
   }
@@ -573,10 +558,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal */
   get isAwaited(): boolean {
     return (
-      this.#offerCount > 0 ||
-      this.#requests.size > 0 ||
-      this.listenerCount('message') > 0 ||
-      [...this.#queues].some((queue) => queue.isAwaited)
+      this.#offerCount > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0 || this.#queues.isAwaited
     );
   }
 
@@ -630,13 +612,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Whether the queue of a `messages` loop is full. The loop may be waiting for an answer that follows its messages.
    */
   #isHeldBack(): boolean {
-    const awaitsAnswer = this.#requests.size > 0 || this.#adminRequests.size > 0;
-    for (const queue of this.#queues) {
-      if (awaitsAnswer ? queue.isAtLimit : queue.isFull) {
-        return true;
-      }
-    }
-    return false;
+    return this.#queues.isFull(this.#requests.size > 0 || this.#adminRequests.size > 0);
   }
 
   #obstacle(): string {
@@ -660,9 +636,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       const data = Buffer.allocUnsafe(length);
       buffer.getBytes(offset, data, 0, length);
       const message = new ClusterMessage(data, timestamp);
-      for (const queue of this.#queues) {
-        queue.push(message);
-      }
+      this.#queues.push(message);
       this.#requests.onMessage(message);
       this.emit('message', message);
     }

@@ -18,6 +18,63 @@ interface Request {
 type Next = Promise<IteratorResult<ClusterMessage, undefined>>;
 type OnTaken = (result: Next) => Next;
 
+/** The queues of all loops over one client. Each gets every message. */
+export class MessageQueues {
+  readonly #queues = new Set<MessageQueue>();
+  readonly #onTaken: OnTaken;
+
+  constructor(onTaken: OnTaken) {
+    this.#onTaken = onTaken;
+  }
+
+  get size(): number {
+    return this.#queues.size;
+  }
+
+  /** Whether a loop waits for a message. */
+  get isAwaited(): boolean {
+    return [...this.#queues].some((queue) => queue.isAwaited);
+  }
+
+  /** @param signal makes the loop reject with its reason. */
+  open(signal: AbortSignal | undefined): MessageQueue {
+    const onAbort = (): void => queue.end({ reason: signal?.reason });
+    const queue = new MessageQueue((ended) => {
+      this.#queues.delete(ended);
+      signal?.removeEventListener('abort', onAbort);
+    }, this.#onTaken);
+    this.#queues.add(queue);
+    signal?.addEventListener('abort', onAbort, { once: true });
+    if (signal?.aborted) {
+      onAbort();
+    }
+    return queue;
+  }
+
+  /** Whether a queue has no room. They take more while the client reads ahead for an answer. */
+  isFull(readsAhead: boolean): boolean {
+    for (const queue of this.#queues) {
+      if (readsAhead ? queue.isAtLimit : queue.isFull) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  push(message: ClusterMessage): void {
+    for (const queue of this.#queues) {
+      queue.push(message);
+    }
+  }
+
+  /** Ends all loops, as `MessageQueue.end` does. */
+  end(failure?: { readonly reason: unknown }): void {
+    for (const queue of this.#queues) {
+      queue.end(failure);
+    }
+  }
+}
+
 export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undefined> {
   readonly #onEnd: (queue: MessageQueue) => void;
   readonly #onTaken: OnTaken;
