@@ -66,6 +66,10 @@ export class Program {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
+  get lastErrorLine(): string {
+    return this.#errors.trim().split('\n').at(-1) ?? '';
+  }
+
   /** Waits until it exits. @returns its result. @throws Error with its standard error. */
   async result(): Promise<Values> {
     await this.#untilEnd();

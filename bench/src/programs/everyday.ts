@@ -14,7 +14,7 @@ if (text('role') === 'responder') {
   await RESPONDERS[text('system') as keyof typeof RESPONDERS]();
 } else {
   const site = new Site();
-  await measure(site).finally(() => site.close());
+  await site.closeAfter(measure(site));
 }
 
 function startJob(site: Site, system: string, job: keyof typeof OUR_JOBS): Promise<Call> {

@@ -32,7 +32,7 @@ if (text('job') === 'member') {
   process.once('SIGTERM', member.close);
 } else {
   const site = new Site();
-  console.log(JSON.stringify(await JOBS[text('job') as keyof typeof JOBS](site).finally(() => site.close())));
+  console.log(JSON.stringify(await site.closeAfter(JOBS[text('job') as keyof typeof JOBS](site))));
 }
 
 function startMembers(site: Site, count: number): void {

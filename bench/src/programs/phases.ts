@@ -21,7 +21,7 @@ const site = new Site();
 let count = 0;
 let isPublishing = true;
 
-await measureAll().finally(() => site.close());
+await site.closeAfter(measureAll());
 
 async function measureAll(): Promise<void> {
   const settings = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);

@@ -27,7 +27,7 @@ const way = WAYS[wayId];
 
 if (isMainThread) {
   const site = new Site();
-  await sweep(site).finally(() => site.close());
+  await site.closeAfter(sweep(site));
 } else {
   serve(parentPort as MessagePort);
 }

@@ -23,6 +23,8 @@ const AFTERMATH_MS = 1000;
 const WARM_UP_CALLERS = 20;
 /** The last part of the warm-up. */
 const PACED_WARM_UP_MS = 1000;
+/** Nothing limits the calls in flight here, so the answers need a longer window. See "Overload" in docs/limits.md. */
+const EGRESS_CHANNEL = 'aeron:udp?endpoint=localhost:0|rcv-wnd=1m|so-rcvbuf=1m';
 
 const pace: Pace = {
   perSecond: integer('perSecond'),
@@ -36,7 +38,7 @@ setTimeout(() => {
   console.error(`the run has not ended in time: limitMs=${integer('limitMs')}`);
   process.exit(1);
 }, integer('limitMs')).unref();
-await measure().finally(() => site.close());
+await site.closeAfter(measure());
 
 async function measure(): Promise<void> {
   const call = text('system') === 'java' ? undefined : await startJob();
@@ -59,7 +61,7 @@ function java(): Contender {
 async function startJob(): Promise<Call> {
   const job = text('job') as keyof typeof OUR_JOBS;
   const starts = {
-    ours: () => OUR_JOBS[job](site, integer('rowCount')),
+    ours: () => OUR_JOBS[job](site, { rowCount: integer('rowCount'), egressChannel: EGRESS_CHANNEL }),
     nats: () => NATS_JOBS[job](site),
     floor: () => floorJob(site),
   };

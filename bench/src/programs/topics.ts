@@ -18,7 +18,7 @@ if (text('role') === 'member') {
   process.once('SIGTERM', member.close);
 } else {
   const site = new Site();
-  await measure(site).finally(() => site.close());
+  await site.closeAfter(measure(site));
 }
 
 async function measure(site: Site): Promise<void> {

@@ -34,6 +34,13 @@ const echo = typedCluster
     return bytes;
   });
 
+interface JobOptions {
+  /** Rows of the typed service that the calls do not touch, but a snapshot has to write. */
+  readonly rowCount?: number;
+  /** For the client of the raw service. */
+  readonly egressChannel?: string;
+}
+
 export const OUR_JOBS = {
   ipc: (site: Site) => requests(site, false),
   udp: (site: Site) => requests(site, true),
@@ -97,10 +104,11 @@ export async function startMembers(site: Site, contender: Contender, properties:
   return members.map(([ingress], id) => `${id}=${ingress}`).join();
 }
 
-async function cluster(site: Site): Promise<Call> {
+async function cluster(site: Site, { egressChannel }: JobOptions = {}): Promise<Call> {
   const client = await ClusterClient.connect({
     ingressEndpoints: await startMembers(site, ours, {}),
     aeronDirectoryName: site.startDriver('client'),
+    ...(egressChannel !== undefined && { egressChannel }),
     messageTimeoutNs: '30s',
     keyOf: ({ data }) => data.readUInt32LE(),
   });
@@ -108,8 +116,7 @@ async function cluster(site: Site): Promise<Call> {
   return (message) => client.request(message, message.readUInt32LE());
 }
 
-/** @param rowCount rows that the calls do not touch, but a snapshot has to write. */
-async function typed(site: Site, rowCount = 0): Promise<Call> {
+async function typed(site: Site, { rowCount = 0 }: JobOptions = {}): Promise<Call> {
   for (const [id, self] of TYPED_PEERS.entries()) {
     site.clusterDirectories.push(`${site.disk}/member${id}/cluster`);
     site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });

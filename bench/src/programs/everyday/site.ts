@@ -58,7 +58,21 @@ export class Site {
     );
   }
 
-  async close(): Promise<void> {
+  /** If the job fails, this prints the last words of each server, which often have the cause. */
+  async closeAfter<Result>(job: Promise<Result>): Promise<Result> {
+    try {
+      return await job;
+    } catch (error) {
+      for (const { pid, lastErrorLine } of this.#programs.filter((program) => program.lastErrorLine !== '')) {
+        console.error(`[pid=${pid}] ${lastErrorLine}`);
+      }
+      throw error;
+    } finally {
+      await this.#close();
+    }
+  }
+
+  async #close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     await Promise.all(this.#programs.map((program) => program.stop()));
     for (const directory of [this.disk, this.memory]) {

@@ -283,7 +283,11 @@ export class SessionEgress {
     const slowest = [...this.#dependencies.busy]
       .filter((each) => each.#owner === owner)
       .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
-    slowest.#giveUp('a client does not read what the service sends', `waiting=${slowest.#waitingLength} bytes`);
+    const advice = 'If the client does read, its receiver window may be too short: set rcv-wnd in its egress channel';
+    slowest.#giveUp(
+      'a client does not read as fast as the service sends',
+      `waiting=${slowest.#waitingLength} bytes. ${advice}`,
+    );
   }
 
   get #owner(): string {
