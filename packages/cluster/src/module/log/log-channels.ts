@@ -134,7 +134,8 @@ export function catchupReplayChannel(
 export class LogDestinations {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #subscription: Subscription | undefined;
-  #channels: string[] = [];
+  /** It includes those that the driver is still adding, because a term can end meanwhile. */
+  readonly #channels = new Set<string>();
 
   constructor(clock: Pick<Clock, 'nanoTime'>) {
     this.#clock = clock;
@@ -146,10 +147,11 @@ export class LogDestinations {
     const limitNs = this.#clock.nanoTime() + RETRY_LIMIT_NS;
     for (;;) {
       try {
+        this.#channels.add(channel);
         yield* settledPromise('ADD_LOG_DESTINATION', subscription.addDestination(channel));
-        this.#channels.push(channel);
         return;
       } catch (error) {
+        this.#channels.delete(channel);
         const nowNs = this.#clock.nanoTime();
         if (nowNs >= limitNs) {
           throw error;
@@ -160,8 +162,7 @@ export class LogDestinations {
   }
 
   close(channel: string): void {
-    if (this.#channels.includes(channel)) {
-      this.#channels = this.#channels.filter((each) => each !== channel);
+    if (this.#channels.delete(channel)) {
       this.#subscription?.asyncRemoveDestination(channel);
     }
   }
