@@ -25,6 +25,8 @@ const PROGRAMS = [
   'pong',
   'publisher',
   'recording',
+  'restart',
+  'restart-floor',
   'streams',
   'subscriber',
   'sweep',

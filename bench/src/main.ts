@@ -16,6 +16,7 @@ import { mergeResults, type Results, readResults, writeResults } from './report/
 import { rowsOf } from './report/rows.ts';
 import { Samples } from './report/samples.ts';
 import { textTable } from './report/table.ts';
+import { restart } from './restart.ts';
 import { runAll } from './run.ts';
 import { sweep } from './sweep.ts';
 import { tail } from './tail.ts';
@@ -36,6 +37,7 @@ const COMMANDS = {
   tail: (options: Options) => tail(ROOT, options),
   phases: (options: Options) => phases(ROOT, options),
   distance: (options: Options) => distance(ROOT, options),
+  restart: (options: Options) => restart(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

@@ -11,6 +11,7 @@ export const HELP = `npm run bench -- [options]
   --tail          latency at fixed rates, with snapshots, beside NATS and the reference; --only takes rows, such as cluster.typed or archive
   --phases        a topic server under full load: cold, warm and after a failover; --only takes 256 or KiB
   --distance      the same with a delay between the members, and the socket limits of a stock Linux; it needs root
+  --restart       the longest call while a follower or the leader restarts, beside a bare program
   --seconds N     how long each run of --tail lasts (default 36), or each window of --phases and --distance (default 10)
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves the reference and the peers out
@@ -47,7 +48,8 @@ export interface Options {
     | 'sweep'
     | 'overload'
     | 'phases'
-    | 'distance';
+    | 'distance'
+    | 'restart';
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -71,6 +73,7 @@ export function parseOptions(args: readonly string[]): Options {
       tail: { type: 'boolean', default: false },
       phases: { type: 'boolean', default: false },
       distance: { type: 'boolean', default: false },
+      restart: { type: 'boolean', default: false },
       seconds: { type: 'string' },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
@@ -87,7 +90,19 @@ export function parseOptions(args: readonly string[]): Options {
     throw new Error(`--seconds needs --tail, --phases or --distance: ${values.seconds}`);
   }
   const base = values.quick ? QUICK : FULL;
-  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload', 'tail', 'phases', 'distance'] as const;
+  const flags = [
+    'help',
+    'list',
+    'docs',
+    'chart',
+    'micro',
+    'sweep',
+    'overload',
+    'tail',
+    'phases',
+    'distance',
+    'restart',
+  ] as const;
   const command = flags.find((flag) => values[flag]) ?? (values.node === undefined ? 'run' : 'node');
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: countOf('--rounds', values.rounds) },

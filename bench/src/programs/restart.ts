@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Restarts a follower and then the leader of three members. Each client makes one call at a time meanwhile. */
+import { createSocket } from 'node:dgram';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '@aeron/topics';
+import { ours } from '../contenders/contender.ts';
+import type { Command } from '../contenders/program.ts';
+import { text } from './arguments.ts';
+import { Site } from './everyday/site.ts';
+import type { FloorMessage } from './restart-floor.ts';
+
+const PORTS = [19370, 19380, 19390];
+const PEERS = PORTS.map((port) => `127.0.0.1:${port}`);
+const PAUSE_MS = 20;
+/** For the warm-up, and for a member to start and catch up. */
+const SETTLE_MS = 8000;
+
+interface Clients {
+  /** By the kind of client. */
+  readonly calls: Readonly<Record<string, () => Promise<unknown>>>;
+  readonly leaderId: number;
+}
+
+const isFloor = text('system') === 'floor';
+const site = new Site();
+console.log(JSON.stringify(await site.closeAfter(measure())));
+
+async function measure(): Promise<Record<string, number>> {
+  const members = PORTS.map((_, id) => site.start(commandOf(id)));
+  const { calls, leaderId } = await (isFloor ? floorClients() : ourClients());
+  const figures: Record<string, number> = {};
+  await longestCallsMs(calls, sleep(SETTLE_MS));
+  for (const [role, id] of Object.entries({ follower: (leaderId + 1) % PORTS.length, leader: leaderId })) {
+    const restart = async (): Promise<void> => {
+      await members[id]?.stop();
+      site.start(commandOf(id));
+      await sleep(SETTLE_MS);
+    };
+    for (const [kind, longestMs] of await longestCallsMs(calls, restart())) {
+      figures[`${role}, ${kind}`] = Math.round(longestMs);
+    }
+  }
+  return figures;
+}
+
+function longestCallsMs(calls: Clients['calls'], during: Promise<void>): Promise<[kind: string, longestMs: number][]> {
+  let hasEnded = false;
+  const ended = during.finally(() => {
+    hasEnded = true;
+  });
+  return Promise.all(
+    Object.entries(calls).map(async ([kind, call]) => {
+      let longestMs = 0;
+      for (; !hasEnded; await sleep(PAUSE_MS)) {
+        const startMs = performance.now();
+        await call();
+        longestMs = Math.max(longestMs, performance.now() - startMs);
+      }
+      await ended;
+      return [kind, longestMs];
+    }),
+  );
+}
+
+function commandOf(id: number): Command {
+  const path = `${site.disk}/${id}`;
+  const options = [`--self=${PEERS[id]}`, `--gateway=${PEERS[id]}`, `--peers=${PEERS}`, `--directory=${path}`];
+  const command = isFloor
+    ? ours.program('restart-floor', { id, ports: PORTS.join(), path }, {})
+    : { command: process.execPath, args: [text('server'), 'serve', ...options] };
+  return { ...command, endsBySignal: true };
+}
+
+async function ourClients(): Promise<Clients> {
+  const udp = site.own(await connect({ peers: PEERS }));
+  const leaderId = udp.cluster.session?.leaderMemberId ?? 0;
+  // It starts at the leader's gateway. That is the worst case, because it has to move too.
+  const url = PEERS.map((_, index) => `ws://${PEERS[(leaderId + index) % PEERS.length]}`);
+  const thin = site.own(await connect({ url }));
+  const [udpTopic, thinTopic] = [await udp.topic('udp'), await thin.topic('thin')];
+  return { leaderId, calls: { UDP: () => udpTopic.publish('x'), thin: () => thinTopic.publish('x') } };
+}
+
+async function floorClients(): Promise<Clients> {
+  const socket = createSocket('udp4');
+  let [leaderPort, callId] = [PORTS[0], 0];
+  let onAnswer: (() => void) | undefined;
+  const send = (): void => socket.send(JSON.stringify({ kind: 'call', callId } satisfies FloorMessage), leaderPort);
+  socket.on('message', (bytes, { port }) => {
+    const message: FloorMessage = JSON.parse(String(bytes));
+    if (message.kind === 'leads') {
+      leaderPort = port;
+      send();
+    } else if (message.callId === callId) {
+      onAnswer?.();
+    }
+  });
+  site.own({ close: async () => void socket.close() });
+  await sleep(SETTLE_MS); // a call before the members listen would be lost
+  const call = (): Promise<void> =>
+    new Promise((resolve) => {
+      onAnswer = resolve;
+      callId++;
+      send();
+    });
+  return { leaderId: 0, calls: { UDP: call } };
+}
