@@ -68,6 +68,14 @@ export const CALL_INTERVAL_NS = 250e6;
 const CALLER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
+/** A repeated close notice can have a stream of its own, and overtake the last messages. Then it waits for them. */
+interface EarlyClose {
+  readonly event: ClusterSessionEvent;
+  /** How far the stream of those messages was read, and when. */
+  position: number;
+  readNs: number;
+}
+
 /** What the sessions of one Aeron client with one cluster share. See ADR 206. */
 interface Siblings {
   /** The one that has last called all members. */
@@ -106,8 +114,7 @@ export class AeronCluster {
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
-  /** A repeated close notice has a stream of its own, so it can overtake the last messages. It waits here for them. */
-  #earlyCloseEvent: ClusterSessionEvent | undefined;
+  #earlyClose: EarlyClose | undefined;
   #ingress: MemberIngress;
   /** The publications to all members, while the client has no leader. */
   #members: IngressMembers | undefined;
@@ -216,8 +223,8 @@ export class AeronCluster {
    * Offers a message to the cluster, without waiting. The message is committed when a quorum has stored it. Only an
    * answer of the service confirms that.
    *
-   * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader is awaited, CLOSED after the session has
-   * ended.
+   * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader or the last messages of a closed session
+   * are awaited, CLOSED after the session has ended.
    */
   offer(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message`, from `offset` on. */
@@ -329,11 +336,11 @@ export class AeronCluster {
       return 0;
     }
     const fragments = this.#egress.poll();
+    if (this.#earlyClose !== undefined && !this.isClosed) {
+      this.#pollEarlyClose(this.#earlyClose);
+    }
     if (this.#egressImage.isClosed && (this.state === 'CONNECTED' || this.state === 'AWAIT_NEW_LEADER_CONNECTION')) {
       this.#awaitNewLeader();
-    }
-    if (this.#earlyCloseEvent !== undefined && !this.isClosed && !this.#mayHaveLastMessages()) {
-      this.#onSessionEvent(this.#earlyCloseEvent, this.#egressImage);
     }
     return fragments + this.pollStateChanges();
   }
@@ -401,7 +408,8 @@ export class AeronCluster {
 
   #offer(offer: (publication: Publication) => number): number {
     const publication = this.ingressPublication;
-    if (publication === undefined || this.state === 'AWAIT_NEW_LEADER') {
+    // The leader would drop a message to a closed session, and open yet another stream for its notice.
+    if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#earlyClose !== undefined) {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
     }
     const result = offer(publication);
@@ -419,14 +427,28 @@ export class AeronCluster {
   }
 
   #mayHaveLastMessages(): boolean {
-    return this.state === 'CONNECTED' && !this.#egressImage.isEndOfStream;
+    return this.state === 'CONNECTED' && !this.#egressImage.isEndOfStream && !this.#egressImage.isClosed;
+  }
+
+  /** The wait has a limit, because a client that shares the stream and reads nothing can hold it up for ever. */
+  #pollEarlyClose(early: EarlyClose): void {
+    const nowNs = this.config.platform.clock.nanoTime();
+    const { position } = this.#egressImage;
+    if (position !== early.position) {
+      early.position = position;
+      early.readNs = nowNs;
+    }
+    if (!this.#mayHaveLastMessages() || nowNs - early.readNs >= this.config.settings.messageTimeoutNs) {
+      this.#onSessionEvent(early.event, this.#egressImage);
+    }
   }
 
   #onSessionEvent(event: ClusterSessionEvent, image: Image): void {
     const { code, detail, leadershipTermId } = event;
     if (code === 'CLOSED') {
       if (image !== this.#egressImage && leadershipTermId === this.leadershipTermId && this.#mayHaveLastMessages()) {
-        this.#earlyCloseEvent = event;
+        const readNs = this.config.platform.clock.nanoTime();
+        this.#earlyClose ??= { event, position: this.#egressImage.position, readNs };
         return;
       }
       this.#end(`the cluster has closed the session: ${detail}`);
