@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An event on a new stream can overtake the messages that a client has not read yet. */
 
+import { ClusterTool } from '@aeron/cluster';
 import { AeronCluster } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { createCounter } from './counter-service.ts';
@@ -73,4 +74,16 @@ it('two close notices on a shared stream give one event', () =>
     await cluster.advance(100);
     await cluster.until(() => client.pollEgress() === 0 && client.isClosed);
     expect(events).toEqual(['CLOSED']);
+  }));
+
+it('the event of a new leader leaves no gap in the long messages of the former one', () =>
+  simulate({ service: answering(8, 30_000, []) }, async (cluster) => {
+    const { client, received } = await connect(cluster);
+    await cluster.until(() => client.offer('question') > 0);
+    await cluster.advance(100);
+    const platform = cluster.world.platform((await cluster.awaitLeader()).host.name);
+    await new ClusterTool('/data/cluster', { platform, print: () => undefined }).run('transfer-leadership');
+    await cluster.advance(500);
+    await cluster.throughout(500, () => void client.pollEgress());
+    expect([client.state, received]).toEqual(['AWAIT_NEW_LEADER_CONNECTION', [0, 1, 2, 3, 4, 5, 6, 7]]);
   }));

@@ -477,6 +477,7 @@ export class AeronCluster {
     const endpoint = this.#known.ingressOf(announced, image.sourceIdentity);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
     this.#siblings.contactedNs = clock.nanoTime();
+    this.#egress.onLeaderReplaced(this.#egressImage);
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
     this.#known.learnMembers(leader.ingressEndpoints);
@@ -489,7 +490,6 @@ export class AeronCluster {
       this.config.channels.endpoints === undefined ? undefined : endpoint,
       { clusterSessionId: this.clusterSessionId, correlationId: this.#correlationId },
     );
-    this.#egress.dropIncomplete();
     this.#listener.onNewLeader?.({ ...leader, ingressEndpoints: withoutHistoryId(leader.ingressEndpoints) });
   }
 

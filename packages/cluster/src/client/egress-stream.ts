@@ -47,6 +47,7 @@ export class EgressStream {
   /** The image of the last message that counted. */
   #admitted: unknown;
   readonly #assembler: ControlledFragmentAssembler;
+  readonly #formerImages = new Set<Image>();
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>;
 
@@ -101,9 +102,14 @@ export class EgressStream {
     return count;
   }
 
-  /** Drops messages of which only the beginning has arrived: a new leader does not send the rest. */
-  dropIncomplete(): void {
-    this.#assembler.clear();
+  /** Frees the buffers for the closed images of former leaders. An open one may still bring the rest of a message. */
+  onLeaderReplaced(formerImage: Image): void {
+    for (const image of this.#formerImages.add(formerImage)) {
+      if (image.isClosed) {
+        this.#formerImages.delete(image);
+        this.#assembler.freeSessionBuffer(image.sessionId);
+      }
+    }
   }
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
