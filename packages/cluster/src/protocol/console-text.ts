@@ -4,6 +4,7 @@ import { isRestartRequest } from './restart-request.ts';
 
 /** Chains of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
+const REFUSAL_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED'] as const;
 
 /**
  * The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a
@@ -14,7 +15,7 @@ export function consoleText(error: Error): string {
   for (let depth = 0; depth < CAUSE_DEPTH_LIMIT && origin.cause instanceof Error; depth++) {
     origin = origin.cause;
   }
-  const isRefusal = isAeronError(origin, 'CONFIGURATION') || isAeronError(origin, 'TERMINATED');
+  const isRefusal = REFUSAL_CODES.some((code) => isAeronError(origin, code));
   const showsStack =
     origin !== error &&
     !isRestartRequest(error) &&
