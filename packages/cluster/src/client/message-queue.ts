@@ -51,7 +51,7 @@ export class MessageQueues {
     return queue;
   }
 
-  /** Whether a queue has no room. They take more while the client reads ahead for an answer. */
+  /** Whether any queue has no room. Each takes more while the client reads ahead for an answer. */
   isFull(readsAhead: boolean): boolean {
     for (const queue of this.#queues) {
       if (readsAhead ? queue.isAtLimit : queue.isFull) {
