@@ -38,7 +38,7 @@ async function connect(cluster: Pick<SimulatedCluster, 'awaitLeader'>) {
   return { client, received, events };
 }
 
-it('a client that knows of its close sends no more, because each message would cost the leader a stream', () =>
+it('a client that sends to a closed session gets the last messages and the reason, and causes one more stream', () =>
   simulate({ service: answering(500, 1000, [1]), nodes: 1 }, async (cluster) => {
     const { client, received, events } = await connect(cluster);
     await cluster.until(() => client.offer('goodbye') > 0);
@@ -51,6 +51,7 @@ it('a client that knows of its close sends no more, because each message would c
       client.pollEgress();
     }
     expect([received.length, events, imageIds.size]).toEqual([500, ['CLOSED'], 2]);
+    expect(client.closeReason?.message).toContain('SERVICE_ACTION');
   }));
 
 it('a session ends although another one, which reads nothing, holds up its last messages', () =>

@@ -278,34 +278,6 @@ it('a client that has missed the end of its session is told again when it sends'
     expect(client.closeReason?.message).toContain('the session is already closed');
   }));
 
-it('a client that sends to a closed session still gets the last messages of the service, and the reason', () => {
-  const LAST_COUNT = 500;
-  const leaving = (): ReturnType<typeof service> => ({
-    ...service(),
-    onSessionMessage(session) {
-      for (let index = 0; index < LAST_COUNT; index++) {
-        session?.send(new Uint8Array(1000));
-      }
-      this.cluster?.closeSession(1);
-    },
-  });
-  return simulate({ service: leaving, nodes: 1 }, async (cluster) => {
-    const { aeron } = await cluster.awaitLeader();
-    let receivedCount = 0;
-    const client = await AeronCluster.connect(
-      { onMessage: () => void receivedCount++ },
-      { aeron, ingressEndpoints: '0=node0:9002', egressChannel: 'aeron:udp?endpoint=node0:0|term-length=2m' },
-    );
-    await cluster.until(() => client.offer('goodbye') > 0);
-    await cluster.advance(100);
-    client.sendKeepAlive();
-    await cluster.until(() => client.egressSubscription.images.length === 2);
-    await cluster.advance(100);
-    await cluster.until(() => client.pollEgress() === 0 && client.isClosed);
-    expect([receivedCount, client.closeReason?.message]).toEqual([LAST_COUNT, expect.stringMatching('SERVICE_ACTION')]);
-  });
-});
-
 it('admin requests are answered although their client had no room', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const { aeron } = await cluster.awaitLeader();
