@@ -72,7 +72,7 @@ async function call(member: Child, path: string, body?: object, key?: string): P
 function journalNames(): string[] {
   const path = join(folder, 'journal');
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
-  return lines.map((line) => JSON.parse(line)).map(({ position, name }) => `${position} ${name}`);
+  return lines.map((line) => JSON.parse(line)).map(({ offset, name }) => `${offset} ${name}`);
 }
 
 it('has at most 25 lines that are neither rules, nor HTTP, nor page', () => {
@@ -168,7 +168,7 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
     ...Array(4 + probeCount).fill('transferred'),
   ];
   await wait(() => journalNames().length >= names.length, 'the end of the journal');
-  expect(journalNames()).toEqual(names.map((name, position) => `${position} ${name}`));
+  expect(journalNames()).toEqual(names.map((name, offset) => `${offset} ${name}`));
 });
 
 it('aeron-cluster dev runs its TypeScript', async () => {

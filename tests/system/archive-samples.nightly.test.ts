@@ -116,7 +116,7 @@ it('archive security: readers can read, operators can do everything', async () =
   secured.process.stdin?.end();
   expect(await secured.ended).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/^archive: unauthorised archive action=\d+ controlSessionId=-?\d+\n$/),
+    stderr: expect.stringMatching(/^archive: unauthorised archive action=\d+ controlSessionId=-?\d+: .+\n$/),
   });
   rmSync(ownFolder, { recursive: true, force: true });
 });

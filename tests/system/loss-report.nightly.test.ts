@@ -129,6 +129,9 @@ describe('a loss report that is full', () => {
 
     const { stdout } = await runTool('loss-stat', far.directory);
     expect(stdout.split('\n').slice(-2)).toEqual([`${before.length} loss entries`, '']);
-    expect([view.system('ERRORS'), view.system('INVALID_PACKETS')]).toEqual([0, 0]);
+    // The forged gaps are never repaired. If the test lasts some seconds, the driver rightly warns about them.
+    const errors = view.errorLog().match(/(?<=observations from .* for:\n).*/g) ?? [];
+    const unexpected = errors.filter((text) => !new RegExp(`never repaired.* streamId=${STREAM} `).test(text));
+    expect([unexpected, view.system('INVALID_PACKETS')]).toEqual([[], 0]);
   });
 });
