@@ -57,7 +57,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
       timeoutError: ({ timeoutMs }) =>
         new AeronError(
           'TIMEOUT',
-          `timed out waiting for the answer of the cluster: timeoutMs=${timeoutMs}${port.obstacle()}`,
+          `timed out waiting for the answer of the cluster: timeoutMs=${Math.ceil(timeoutMs)}${port.obstacle()}`,
         ),
       extend: (request) => {
         if (request.isPatient) {
