@@ -17,6 +17,8 @@ export type ProgramName =
   | 'duplex'
   | 'turns'
   | 'phases'
+  | 'restart'
+  | 'restart-floor'
   | 'ping'
   | 'pong'
   | 'circuit'
