@@ -24,7 +24,7 @@ import { freeAddress } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
 import { plot } from './plot.ts';
 import type { Report } from './program.ts';
-import { alarmingLines, type Line, type Point, type Restart, trendsOf } from './verdict.ts';
+import { alarmingLines, type Line, type Point, pausesOf, type Restart, trendsOf } from './verdict.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const OUTPUT = join(ROOT, '.build', 'hour');
@@ -270,7 +270,8 @@ function judge(): boolean {
   for (const { name, minute, text } of alarming) {
     console.log(`ALARMING at minute ${minute.toFixed(2)}: [${name}] ${text}`);
   }
-  const pauseCount = lines.filter(({ text }) => text.includes(' has paused ')).length;
-  console.log(`printed lines: count=${lines.length} alarming=${alarming.length} aboutPauses=${pauseCount}`);
-  return alarming.length === 0 && trends.every(({ hasLevelled }) => hasLevelled);
+  const pauses = pausesOf(lines, minutes);
+  console.log(`${pauses.areRare ? 'rare' : 'FREQUENT'} pauses: count=${pauses.count}`);
+  console.log(`printed lines: count=${lines.length} alarming=${alarming.length}`);
+  return alarming.length === 0 && pauses.areRare && trends.every(({ hasLevelled }) => hasLevelled);
 }

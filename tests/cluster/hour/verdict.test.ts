@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { alarmingLines, type Point, trendsOf } from './verdict.ts';
+import { alarmingLines, type Point, pausesOf, trendsOf } from './verdict.ts';
 
 it.each<[string, Point['measure'], (minute: number) => number, boolean]>([
   ['a cache that fills up', 'memory', (minute) => 100 + 5 * Math.min(minute, 20), true],
@@ -18,4 +18,12 @@ it('only a kill excuses the warnings that follow it, but no stack', () => {
   const lines = [line(1, 'member 0 leads'), line(10.1, 'election started'), ...alarming];
   expect(alarmingLines(lines, [{ name: 'a', minute: 10, isKill: true }])).toEqual(alarming);
   expect(alarmingLines(lines, [{ name: 'a', minute: 10, isKill: false }])).toEqual(lines.slice(1));
+});
+
+it.each([
+  [10, true],
+  [400, false],
+])('the verdict on %i pauses in an hour', (count, areRare) => {
+  const lines = Array(count).fill({ name: 'a', minute: 30, text: 'member 0 has paused for 104 ms' });
+  expect(pausesOf(lines, 60)).toEqual({ count, areRare });
 });

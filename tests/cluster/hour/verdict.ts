@@ -33,6 +33,9 @@ export interface Restart {
 const RESTART_MINUTES = 0.75;
 const CATCHING_UP = /behind the committed log$/;
 const STACK = /^\s+at /;
+const PAUSE = /^(member|service) \d has paused for /;
+/** Eight processes share the machine, so a rare pause is real. Frequent ones are a fault, or a false alarm. */
+const MAX_PAUSES_PER_MINUTE = 1;
 /** What a healthy system says. Most warnings carry no label, so each other line counts as one. */
 const ROUTINE = [
   /^key accepted: /,
@@ -42,8 +45,7 @@ const ROUTINE = [
   /^its gateway is at /,
   /^retention deleted /,
   /^the last run had no error/,
-  // Eight processes share the machine. The report counts these lines, and p99 shows their effect.
-  /^(member|service) \d has paused for /,
+  PAUSE,
 ];
 
 /** The first third is left out, because caches, logs and retention fill up in it. */
@@ -75,4 +77,10 @@ export function alarmingLines(lines: readonly Line[], restarts: readonly Restart
   return lines
     .filter(({ text }) => !ROUTINE.some((pattern) => pattern.test(text)))
     .filter((line) => STACK.test(line.text) || !restarts.some((restart) => explains(restart, line)));
+}
+
+/** Counts the lines about pauses after the first minute, in which all processes start and compile at once. */
+export function pausesOf(lines: readonly Line[], minutes: number): { count: number; areRare: boolean } {
+  const count = lines.filter(({ minute, text }) => minute >= 1 && PAUSE.test(text)).length;
+  return { count, areRare: count <= MAX_PAUSES_PER_MINUTE * minutes };
 }

@@ -36,11 +36,12 @@ function echoService(onApplied: () => void): ClusteredService {
   };
 }
 
-async function dormantCluster(hosts: readonly string[], syncLevel: number) {
+async function dormantCluster(hosts: readonly string[], syncLevel: number, properties = {}) {
   const members = hosts.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
   const world = new SleepyWorld(1, {
     'aeron.cluster.members': members.join('|'),
     'aeron.archive.file.sync.level': String(syncLevel),
+    ...properties,
   });
   const onApplied = jest.fn();
   for (const host of ['client', ...hosts]) {
@@ -82,6 +83,17 @@ describe('without the fall-back timer, a dormant cluster', () => {
       await world.afterPause(SYNCED_MS, () => request(2000));
     }
     expect(world.errors).toEqual([]);
+  });
+
+  it('does not take its own sleep for a slow disk', async () => {
+    const { world, request } = await dormantCluster(['a'], 1, { 'aeron.cluster.cycle.threshold': '40ms' });
+    world.world.host('a').disk.faults.syncMs = 20;
+    // The pause varies, so that the member's regular check falls into some of the syncs.
+    for (let i = 0; i < 10; i++) {
+      await world.within(30, request(2));
+      await world.pass(210 + 3 * i);
+    }
+    expect(world.notices.filter((text) => text.includes('has paused'))).toEqual([]);
   });
 
   it('tells its followers of commits in quick succession together, and is not late for that @nightly', async () => {

@@ -33,6 +33,7 @@ const PROPERTIES = {
 export class SleepyWorld {
   readonly world: SimulatedWorld;
   readonly errors: Error[] = [];
+  readonly notices: string[] = [];
   readonly #processes: SimulatedPlatform[] = [];
   readonly #properties: Readonly<Record<string, string>>;
 
@@ -62,7 +63,7 @@ export class SleepyWorld {
       ...this.process(host),
       properties: this.#properties,
       callingThread: 'guest',
-      notice: () => undefined,
+      notice: (...parts: string[]) => void this.notices.push(parts.join(' ')),
     } as const;
   }
 

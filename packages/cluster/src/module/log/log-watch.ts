@@ -14,12 +14,15 @@ const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 const LOG_ENDED = 'the log of the leader has ended';
 
 export class LogWatch {
+  /** When `poll` saw the archive leave the position that `pollLaggingPosition` has last returned. */
+  lagEndNs: number | undefined;
   readonly #dependencies: LogDependencies;
   readonly #counterWatch: CounterWatch;
   #recordedPosition = -1;
   #polledPosition: number;
   #publishedPosition = 0;
   #checkedPosition = -1;
+  #isLagging = false;
   #statusAtNs: number | undefined;
   #gapCheckAtNs = 0;
   /** Where the image had a gap at the last check. */
@@ -45,6 +48,10 @@ export class LogWatch {
     const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
     if (recordedPosition === this.#recordedPosition && polledPosition === this.#polledPosition) {
       return undefined;
+    }
+    if (this.#isLagging && recordedPosition !== this.#checkedPosition) {
+      this.#isLagging = false;
+      this.lagEndNs = this.#dependencies.platform.clock.nanoTime();
     }
     this.#recordedPosition = recordedPosition;
     this.#polledPosition = polledPosition;
@@ -85,7 +92,9 @@ export class LogWatch {
       return undefined; // this also saves the walk over the frames of the image
     }
     const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
-    return position < endPosition ? position : undefined;
+    this.#isLagging = position < endPosition;
+    this.lagEndNs = undefined;
+    return this.#isLagging ? position : undefined;
   }
 
   /** Makes `poll` report the positions again, because the rules ignored them during a log operation. */

@@ -38,7 +38,7 @@ export class StatusDisplay {
     this.#showCatchup();
   }
 
-  /** Call it every few milliseconds. */
+  /** Call it at each tick. The ticks of a member that rests can be as far apart as a pause is long. */
   showPauses(nowNs: number, watch: LogWatch): void {
     const { config, pauses, syncLevel } = this.#dependencies;
     // A thread can also be held up while it sleeps, which is no part of a duty cycle.
@@ -53,7 +53,7 @@ export class StatusDisplay {
       return;
     }
     // A stall of this thread is reported by itself.
-    const durationNs = nowNs - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
+    const durationNs = (watch.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
     if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
       const work = syncLevel ? 'write and sync' : 'write';
       pauses.report(durationNs, `its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`);
