@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { connect } from '@aeron/cluster/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
-import { freePort } from '../support/ports.ts';
+import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 const ROOT = join(__dirname, '..', '..');
@@ -48,15 +48,6 @@ function wait<T>(condition: Parameters<typeof until<T>>[0], what: string): Promi
   );
 }
 
-/** @returns a port with five free ones above it. */
-async function freeBasePort(): Promise<number> {
-  const ports: number[] = [];
-  while (ports.at(-5) !== (ports.at(-1) ?? 0) - 4) {
-    ports.push(await freePort());
-  }
-  return (ports.at(-5) as number) - 1;
-}
-
 function urlOf(member: Child): Promise<string> {
   return wait(() => /ledger: (\S+)\n/.exec(member.stdout)?.[1], 'the HTTP API');
 }
@@ -83,11 +74,7 @@ it('has at most 25 lines that are neither rules, nor HTTP, nor page', () => {
 });
 
 it('serves alone, grows to three members, and gets a fee by a rolling upgrade', async () => {
-  const peers = [
-    `localhost:${await freeBasePort()}`,
-    `localhost:${await freeBasePort()}`,
-    `localhost:${await freeBasePort()}`,
-  ];
+  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
   const member = (id: number, ...args: string[]): Child =>
     start(
       'samples/dist/ledger-member.js',
@@ -172,7 +159,7 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
 });
 
 it('aeron-cluster dev runs its TypeScript', async () => {
-  const basePort = await freeBasePort();
+  const basePort = Number((await freeAddress()).split(':')[1]);
   const source = join(ROOT, 'samples', 'src', 'ledger', 'ledger.ts');
   const dev = start('packages/cluster/dist/bin/aeron-cluster.js', 'dev', source, '-n1', `-p${basePort}`, `-d${folder}`);
   await wait(() => dev.stdout.includes('member 0 leads'), 'a leader');
