@@ -283,7 +283,7 @@ export class SessionEgress {
     const slowest = [...this.#dependencies.busy]
       .filter((each) => each.#owner === owner)
       .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
-    const advice = 'If the client does read, its receiver window may be too short: set rcv-wnd in its egress channel';
+    const advice = 'If the client does read, raise rcv-wnd and so-rcvbuf in its egress channel';
     slowest.#giveUp(
       'a client does not read as fast as the service sends',
       `waiting=${slowest.#waitingLength} bytes. ${advice}`,
