@@ -70,7 +70,7 @@ it('replay-merge subscriber', async () => {
   const live = `aeron:udp?endpoint=localhost:0|${control}`;
   const subscriber = start('replay-merge-subscriber', '-c', live, '-s', '3003', '-m', '4');
   expect(await subscriber.ended).toBe(0);
-  // It always goes on until the merge, which on a slow machine comes after the fourth message.
+  // The subscriber always reads until the merge, which on a slow machine comes after the fourth message.
   const mergedCount = Number(/Merged with the live stream after (\d+) messages/.exec(subscriber.output)?.[1]);
   expect(subscriber.output).toContain(`Received ${Math.max(4, mergedCount)} messages`);
   expect(await publisher.interrupt()).toBe(0);

@@ -74,7 +74,7 @@ function commandOf(id: number): Command {
 async function ourClients(): Promise<Clients> {
   const udp = site.own(await connect({ peers: PEERS }));
   const leaderId = udp.cluster.session?.leaderMemberId ?? 0;
-  // It starts at the leader's gateway. That is the worst case, because it has to move too.
+  // The thin client starts at the leader's gateway. That is the worst case, because it must also change its gateway.
   const url = PEERS.map((_, index) => `ws://${PEERS[(leaderId + index) % PEERS.length]}`);
   const thin = site.own(await connect({ url }));
   const [udpTopic, thinTopic] = [await udp.topic('udp'), await thin.topic('thin')];

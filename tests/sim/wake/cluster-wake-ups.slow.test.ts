@@ -88,7 +88,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
   it('does not take its own sleep for a slow disk', async () => {
     const { world, request } = await dormantCluster(['a'], 1, { 'aeron.cluster.cycle.threshold': '40ms' });
     world.world.host('a').disk.faults.syncMs = 20;
-    // The pause varies, so that the member's regular check falls into some of the syncs.
+    // The time between the requests varies, so that the member's regular check falls into some of the syncs.
     for (let i = 0; i < 10; i++) {
       await world.within(30, request(2));
       await world.pass(210 + 3 * i);

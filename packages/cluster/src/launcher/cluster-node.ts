@@ -95,7 +95,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
   const prepareClose = async (): Promise<void> => {
-    // It stays undefined on a follower, which may lead by the time of `close`.
+    // On a follower, `transfer` stays undefined. So `close` still transfers leadership if the member leads by then.
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
