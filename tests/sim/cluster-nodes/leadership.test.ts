@@ -445,3 +445,23 @@ it.each([
       { 'aeron.cluster.log.channel': 'aeron:udp?term-length=4m' },
     ),
 );
+
+// At full load, each second of waiting adds to what a failover must copy before it can commit.
+it('a follower does not wait for a part of the log that the leader can no longer resend', () =>
+  play(
+    async ({ client, cluster, follower, leader }) => {
+      const { logEndpoint } = parseClusterMembers(leader.properties['aeron.cluster.members'] ?? '')[follower.id] ?? {};
+      await count(client);
+      cluster.world.network.filters.push(({ targetPort }) => logEndpoint?.endsWith(`:${targetPort}`) === true);
+      for (let i = 0; i < 40; i++) {
+        await client.request('x'.repeat(8000), () => true);
+      }
+      cluster.heal();
+      const startMs = cluster.nowMs;
+      const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
+      await cluster.until(() => countOf(follower) === countOf(leader));
+      expect(cluster.nowMs - startMs).toBeLessThan(2500);
+      expect(hasReported(follower, 'does not resend')).toBe(true);
+    },
+    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
+  ));

@@ -448,7 +448,7 @@ class Housekeeping {
     if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
       started.serviceProgress?.check(nowNs, publication, view.commitPosition);
     }
-    const failure = watch.failure(nowNs);
+    const failure = watch.failure(nowNs, view);
     if (failure !== undefined) {
       this.#dependencies.submit(failure);
     }

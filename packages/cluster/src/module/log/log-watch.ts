@@ -3,7 +3,7 @@
 
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
-import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, resendWindowLength } from '@aeron/codecs/internal';
 import { counterValueOf, type Job, NS_PER_MS, type WaitQueue } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
@@ -24,7 +24,7 @@ export class LogWatch {
   #checkedPosition = -1;
   #isLagging = false;
   #statusAtNs: number | undefined;
-  #gapCheckAtNs = 0;
+  #gapCheckedNs = Number.NEGATIVE_INFINITY;
   /** Where the image had a gap at the last check. */
   #gapPosition: number | undefined;
 
@@ -103,7 +103,7 @@ export class LogWatch {
   }
 
   /** The reason why the member can't continue with this log; undefined if it can. */
-  failure(nowNs: number): LogFailed | undefined {
+  failure(nowNs: number, view: ConsensusView): LogFailed | undefined {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
     if (recording.failure !== undefined) {
@@ -119,7 +119,7 @@ export class LogWatch {
     }
     if (!image.isClosed && !image.isEndOfStream) {
       const reason = 'the leader does not resend a missing part of its log';
-      return this.#hasLastingGap(image, nowNs) ? { type: 'logFailed', reason, isEndOfStream: false } : undefined;
+      return this.#hasLastingGap(image, nowNs, view) ? { type: 'logFailed', reason, isEndOfStream: false } : undefined;
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
     return { type: 'logFailed', reason: LOG_ENDED, isEndOfStream };
@@ -130,19 +130,30 @@ export class LogWatch {
   }
 
   /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */
-  #hasLastingGap({ correlationId }: Image, nowNs: number): boolean {
-    if (nowNs < this.#gapCheckAtNs) {
+  #hasLastingGap({ correlationId, termBufferLength }: Image, nowNs: number, view: ConsensusView): boolean {
+    const { aeron, config, recording } = this.#dependencies;
+    const isFarBehind = isBeyondResending(view, this.#gapPosition ?? recording.position, termBufferLength);
+    const patienceNs = isFarBehind ? 0 : config.leaderHeartbeatTimeoutNs;
+    if (nowNs - this.#gapCheckedNs < Math.max(patienceNs, MIN_GAP_CHECK_INTERVAL_NS)) {
       return false;
     }
-    const { aeron, config } = this.#dependencies;
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
       ({ typeId }) => counterValueOf(aeron.countersReader, typeId, correlationId),
     );
-    const isLasting = position < highestPosition && position === this.#gapPosition;
-    this.#gapPosition = position < highestPosition && !isLasting ? position : undefined;
-    this.#gapCheckAtNs = nowNs + Math.max(config.leaderHeartbeatTimeoutNs, MIN_GAP_CHECK_INTERVAL_NS);
+    // The driver drops what lies beyond its window, so its highest position does not show a long gap.
+    const hasGap = position < highestPosition || (isFarBehind && isBeyondResending(view, position, termBufferLength));
+    const isLasting = hasGap && position === this.#gapPosition;
+    this.#gapPosition = hasGap && !isLasting ? position : undefined;
+    this.#gapCheckedNs = nowNs;
     return isLasting;
   }
+}
+
+/** Whether the live log has left `position` behind for good. A catch-up has a stream of its own, which waits. */
+function isBeyondResending(view: ConsensusView, position: number, termLength: number): boolean {
+  // A publication is at most half a term ahead of what its driver has sent.
+  const leastSentPosition = (view.leaderPosition ?? 0) - termLength / 2;
+  return view.electionState === 'CLOSED' && position < leastSentPosition - resendWindowLength(termLength);
 }
 
 /** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
