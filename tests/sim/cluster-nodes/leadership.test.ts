@@ -32,6 +32,10 @@ async function answerMs({ client, cluster }: Scene): Promise<number> {
   return cluster.nowMs - startMs;
 }
 
+function countOf(node: SimulatedNode): number {
+  return (node.service as ReturnType<typeof service>).count;
+}
+
 describe('a dead leader', () => {
   it('is replaced within 3 s, which the default timeouts of clients outlast', () =>
     play(async ({ client, cluster, leader }) => {
@@ -438,7 +442,6 @@ it.each([
         await Promise.all(Array.from({ length: messageCount }, () => client.request('x'.repeat(1000), () => true)));
         await cluster.advance(3000);
         cluster.heal();
-        const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
         await cluster.until(() => countOf(follower) === countOf(leader));
         expect(hasReported(follower, 'does not resend')).toBe(rejoins);
       },
@@ -458,10 +461,30 @@ it('a follower does not wait for a part of the log that the leader can no longer
       }
       cluster.heal();
       const startMs = cluster.nowMs;
-      const countOf = (node: SimulatedNode): number => (node.service as ReturnType<typeof service>).count;
       await cluster.until(() => countOf(follower) === countOf(leader));
       expect(cluster.nowMs - startMs).toBeLessThan(2500);
       expect(hasReported(follower, 'does not resend')).toBe(true);
     },
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
   ));
+
+// To leave the log, it needs both. An archive that did not answer would end the member.
+it.each([
+  ['archive', 13_000],
+  ['service', 4000],
+] as const)('a follower that is far behind keeps its log while its %s is blocked', (part, blockedMs) =>
+  play(
+    async ({ client, cluster, follower, leader }) => {
+      await cluster.settle();
+      follower.pause(part);
+      for (let i = 0; i < 70; i++) {
+        await client.request('x'.repeat(8000), () => true);
+      }
+      await cluster.advance(blockedMs);
+      expect(follower.electionState).toBe('CLOSED');
+      follower.resume();
+      await cluster.until(() => countOf(follower) === countOf(leader));
+    },
+    { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
+  ),
+);

@@ -3,8 +3,8 @@
 
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
-import { DRIVER_COUNTERS, resendWindowLength } from '@aeron/codecs/internal';
-import { counterValueOf, type Job, NS_PER_MS, type WaitQueue } from '@aeron/core/internal';
+import { DRIVER_COUNTERS, readStreamCounterKey, resendWindowLength } from '@aeron/codecs/internal';
+import { counterValueOf, type Job, NS_PER_MS, readCounters, type WaitQueue } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
@@ -130,22 +130,35 @@ export class LogWatch {
   }
 
   /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */
-  #hasLastingGap({ correlationId, termBufferLength }: Image, nowNs: number, view: ConsensusView): boolean {
+  #hasLastingGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
-    const isFarBehind = isBeyondResending(view, this.#gapPosition ?? recording.position, termBufferLength);
-    const patienceNs = isFarBehind ? 0 : config.leaderHeartbeatTimeoutNs;
+    const isCutOff =
+      isBeyondResending(view, recording.position, image.termBufferLength) && this.#areReadersWaiting(image, view);
+    const patienceNs = isCutOff ? 0 : config.leaderHeartbeatTimeoutNs;
     if (nowNs - this.#gapCheckedNs < Math.max(patienceNs, MIN_GAP_CHECK_INTERVAL_NS)) {
       return false;
     }
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
-      ({ typeId }) => counterValueOf(aeron.countersReader, typeId, correlationId),
+      ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
     );
     // The driver drops what lies beyond its window, so its highest position does not show a long gap.
-    const hasGap = position < highestPosition || (isFarBehind && isBeyondResending(view, position, termBufferLength));
+    const hasGap = isCutOff || position < highestPosition;
     const isLasting = hasGap && position === this.#gapPosition;
     this.#gapPosition = hasGap && !isLasting ? position : undefined;
     this.#gapCheckedNs = nowNs;
     return isLasting;
+  }
+
+  /** Whether the archive and the services have read all that they can. While one is blocked, a catch-up would fail. */
+  #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
+    const { aeron, config, recording } = this.#dependencies;
+    const counters = aeron.countersReader;
+    const positions = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
+      const stream = readStreamCounterKey(counters.getCounterKey(id));
+      const readsLog = stream?.sessionId === image.sessionId && stream.streamId === config.logStreamId;
+      return readsLog ? counters.getCounterValue(id) : undefined;
+    });
+    return Math.min(...positions) >= commitPosition && recording.position >= image.position + image.lag;
   }
 }
 
