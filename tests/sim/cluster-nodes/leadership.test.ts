@@ -449,7 +449,7 @@ it.each([
     ),
 );
 
-// At full load, each second of waiting adds to what a failover must copy before it can commit.
+// A follower that waits falls further behind. If the leader then fails, nothing commits until it has caught up.
 it('a follower does not wait for a part of the log that the leader can no longer resend', () =>
   play(
     async ({ client, cluster, follower, leader }) => {
@@ -468,7 +468,7 @@ it('a follower does not wait for a part of the log that the leader can no longer
     { 'aeron.cluster.log.channel': 'aeron:udp?term-length=256k' },
   ));
 
-// To leave the log, it needs both. An archive that did not answer would end the member.
+// A catch-up needs the follower's archive and its service. A request to a blocked archive would even end the member.
 it.each([
   ['archive', 13_000],
   ['service', 4000],

@@ -141,7 +141,7 @@ export class LogWatch {
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
       ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
     );
-    // The driver drops what lies beyond its window, so its highest position does not show a long gap.
+    // `highestPosition` does not rise for a follower that is cut off, because its driver drops packets so far ahead.
     const hasGap = isCutOff || position < highestPosition;
     const isLasting = hasGap && position === this.#gapPosition;
     this.#gapPosition = hasGap && !isLasting ? position : undefined;
@@ -164,7 +164,7 @@ export class LogWatch {
 
 /** Whether the live log has left `position` behind for good. A catch-up has a stream of its own, which waits. */
 function isBeyondResending(view: ConsensusView, position: number, termLength: number): boolean {
-  // A publication is at most half a term ahead of what its driver has sent.
+  // The resend window ends at what the leader's driver has sent, which can be half a term behind the leader's log.
   const leastSentPosition = (view.leaderPosition ?? 0) - termLength / 2;
   return view.electionState === 'CLOSED' && position < leastSentPosition - resendWindowLength(termLength);
 }
