@@ -2,11 +2,15 @@
 /** For other packages of this project. Not a stable API. */
 
 export * from './values/aeron-error.ts';
+export * from './values/batch-framing.ts';
+export * from './values/bytes.ts';
+export * from './values/names.ts';
 export * from './values/node-module.ts';
 export * from './values/quantities.ts';
 export * from './values/replicated-hashes.ts';
 export * from './waiting/deadline-timer.ts';
 export * from './waiting/on-abort.ts';
 export * from './waiting/pending-calls.ts';
+export * from './waiting/pending-requests.ts';
 export * from './waiting/time.ts';
 export * from './waiting/turns.ts';

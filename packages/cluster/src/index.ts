@@ -6,7 +6,7 @@
  * @packageDocumentation
  */
 
-export type { RequestKey } from '@aeron/services/internal';
+export type { RequestKey } from '@aeron/core/internal';
 export {
   CLUSTER_BACKUP_STATES,
   type ClusterBackupEvents,

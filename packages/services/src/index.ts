@@ -6,6 +6,7 @@
  * @packageDocumentation
  */
 
+export type { Bytes } from '@aeron/base/internal';
 export type {
   Aged,
   CallFunctions,
@@ -91,7 +92,6 @@ export type {
   WorkMessage,
   WorkOptions,
 } from './topics/topic-types.ts';
-export type { Bytes } from './wire/bytes.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
 export type { DamagedMessages } from './wire/damage.ts';
 export type { ServiceStatus } from './wire/envelope.ts';

@@ -35,17 +35,9 @@ export {
   validate,
 } from './definition/shape.ts';
 export { storedInputOf } from './definition/stored-values.ts';
-export {
-  BATCH_LENGTH,
-  type CallTransport,
-  type ClientHost,
-  type Envelope,
-  historyChangedError,
-  type RequestLimits,
-} from './session/call-transport.ts';
+export { BATCH_LENGTH, type CallTransport, type ClientHost } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS, resultOf } from './session/calls.ts';
 export { type OutageOptions, OutageReport } from './session/outage-report.ts';
-export { PendingRequests, type RequestKey } from './session/pending-requests.ts';
 export type { OpenFrameSocket } from './thin/gateway-link.ts';
 export { openGatewayTransport } from './thin/gateway-transport.ts';
 export { portableHost } from './thin/portable-host.ts';
@@ -141,7 +133,6 @@ export {
   FLAG,
   field,
   fieldProblemOf,
-  isName,
   type JsonSchema,
   listOf,
   mapOf,
@@ -191,16 +182,6 @@ export {
   withOwnHeaders,
 } from './wire/records.ts';
 export { READ_RESULT, RUN_LENGTH } from './wire/results.ts';
-export {
-  arrayHeaderLength,
-  kindAt,
-  kindOf,
-  listCount,
-  MAX_LIST_HEADER_LENGTH,
-  NO_KIND,
-  putListHeader,
-  skipPackedValues,
-} from './wire/scanning.ts';
 export {
   type CallerInfo,
   type ConsumerInfo,

@@ -5,6 +5,7 @@
  */
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
+import { MAX_LIST_HEADER_LENGTH } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import {
   BUILT_IN_CALLS,
@@ -12,7 +13,6 @@ import {
   COMMAND,
   HELLO,
   isList,
-  MAX_LIST_HEADER_LENGTH,
   MAX_LIST_LENGTH,
   type Outcome,
   PROTOCOL_VERSION,

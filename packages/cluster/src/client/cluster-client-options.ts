@@ -4,8 +4,7 @@
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import type { Duration } from '@aeron/core';
-import type { SettingsOptions } from '@aeron/core/internal';
-import type { RequestKey } from '@aeron/services/internal';
+import type { RequestKey, SettingsOptions } from '@aeron/core/internal';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 import type { ClusterMessage } from './egress-stream.ts';

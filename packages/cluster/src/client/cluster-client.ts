@@ -21,18 +21,15 @@ import {
   AeronError,
   type AtomicBuffer,
   DURATION_FORMS,
+  type Envelope,
   isAeronError,
   millisecondsOf,
   NS_PER_MS,
-  parseDurationMs,
-} from '@aeron/core/internal';
-import {
-  type Envelope,
-  type OutageReport,
   PendingRequests,
+  parseDurationMs,
   type RequestKey,
   type RequestLimits,
-} from '@aeron/services/internal';
+} from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { AdminRequests } from './admin-requests.ts';
@@ -50,6 +47,15 @@ import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueues } from './message-queue.ts';
 
+/** Learns when the client loses the leader, and when it has one again. */
+interface OutageListener {
+  readonly isLost: boolean;
+  onLost(cause: Error): void;
+  onBack(): void;
+  /** The client is closing, so nothing more is to be reported. */
+  clear(): void;
+}
+
 /**
  * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
  * lost.
@@ -60,7 +66,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal */
   awaitsOnlyMessages = false;
   /** @internal */
-  outages: OutageReport | undefined;
+  outages: OutageListener | undefined;
   readonly #link: ClusterLink;
   readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;

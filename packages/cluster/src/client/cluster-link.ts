@@ -6,7 +6,7 @@
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { AeronError } from '@aeron/core';
-import { historyChangedError } from '@aeron/services/internal';
+import { historyChangedError } from '@aeron/core/internal';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Who the caller of a session is. */
 
-import { isName } from '@aeron/services/internal';
+import { isName } from '@aeron/core/internal';
 import type { ClientSession } from '../service/client-session.ts';
 import { MEMBER_PRINCIPAL } from '../state/session-owner.ts';
 

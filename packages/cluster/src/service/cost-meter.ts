@@ -4,8 +4,7 @@
  * ADR 220.
  */
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
-import { NS_PER_MS } from '@aeron/core/internal';
-import { kindOf } from '@aeron/services/internal';
+import { kindOf, NS_PER_MS } from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';

@@ -2,9 +2,10 @@
 /** Says which caller a token names, and ends what a token has opened when it expires or is revoked. See ADR 283. */
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
+import { isName } from '@aeron/base/internal';
 import { decodeKey, KEY_TOKEN_TYPE, type PeerEntry, parsePeers, verifyingKeyOf } from '@aeron/codecs/internal';
 import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
-import { CallError, isName, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
+import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
 import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
 import { type ProviderKeys, providerKeys } from './provider-keys.ts';

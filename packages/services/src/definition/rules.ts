@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One version of a service as data, and its outline. */
-import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/base/internal';
+import {
+  bytesOf,
+  ConfigurationError,
+  type Duration,
+  isName,
+  millisecondsOf,
+  mixText,
+  type Size,
+} from '@aeron/base/internal';
 import { CALL_ERRORS } from '../wire/call-error.ts';
-import { isName, NAME_RULE } from '../wire/fields.ts';
+import { NAME_RULE } from '../wire/fields.ts';
 import { MAX_DURATION_MS, MIN_AGE_MS, PLAIN_NAME, RESERVED_PREFIX, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
 import {
   type IndexSpec,

@@ -4,8 +4,7 @@
  * lie above it, so they are the same for every transport. See ADR 252.
  */
 
-import { AeronError } from '@aeron/base/internal';
-import type { Bytes } from '../wire/bytes.ts';
+import type { Envelope, RequestLimits } from '@aeron/base/internal';
 
 /** Fits one message if the term length is 1 MiB or more. */
 export const BATCH_LENGTH = 64 * 1024;
@@ -58,42 +57,4 @@ export interface ClientHost {
   };
   /** Gets the errors and warnings for which no call waits. */
   report(error: Error): void;
-}
-
-/** A protocol in which one message can carry several requests or answers. */
-export interface Envelope {
-  /** The greatest sum of the lengths of items that share a message. */
-  readonly maxListLength: number;
-  /** Makes one message of the items. It is valid until the next call. */
-  pack(items: readonly Uint8Array[]): Uint8Array;
-  /** Calls `onAnswer` for each answer in a message. */
-  unpack(data: Bytes, onAnswer: (id: number, answer: unknown) => void): void;
-}
-
-/** How a request is sent, and how long it waits. */
-export interface RequestLimits {
-  readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
-  readonly isPatient: boolean;
-  readonly isRepeatable: boolean;
-  readonly isQuery: boolean;
-  /** Called each time that the request has been sent. */
-  readonly onSent: (() => void) | undefined;
-  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
-  readonly itemLength: number;
-  /**
-   * Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost.
-   */
-  readonly outlivesHistory?: boolean;
-  /**
-   * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
-   */
-  readonly waitsForNews?: boolean;
-}
-
-export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
-  const problem = 'the cluster has another history, because it was restored or founded anew';
-  const facts = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
-  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${facts}. It may lack what it has confirmed before`);
 }

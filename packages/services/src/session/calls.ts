@@ -1,9 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
-import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/base/internal';
+import {
+  assert,
+  type Bytes,
+  DURATION_FORMS,
+  type Duration,
+  type Envelope,
+  fail,
+  isAeronError,
+  isName,
+  parseDurationMs,
+  type RequestLimits,
+} from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedInputOf } from '../definition/stored-values.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
+import { BYTES } from '../wire/bytes.ts';
 import { CALL_ERRORS, CallError, failureText, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
@@ -26,10 +37,10 @@ import {
   STATUS,
   withOldestPendingId,
 } from '../wire/envelope.ts';
-import { isName, NAME_RULE } from '../wire/fields.ts';
+import { NAME_RULE } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
-import type { CallTransport, Envelope, RequestLimits } from './call-transport.ts';
+import type { CallTransport } from './call-transport.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Carries the requests of a client through a gateway. In each round it sends all that has no answer. See ADR 278. */
-import { AeronError, DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/base/internal';
 import {
-  BATCH_LENGTH,
-  type CallTransport,
-  type ClientHost,
+  AeronError,
+  type Bytes,
+  DeadlineTimer,
   type Envelope,
   historyChangedError,
+  NS_PER_MS,
+  onAbort,
+  PendingRequests,
   type RequestLimits,
-} from '../session/call-transport.ts';
+} from '@aeron/base/internal';
+import { BATCH_LENGTH, type CallTransport, type ClientHost } from '../session/call-transport.ts';
 import type { OutageReport } from '../session/outage-report.ts';
-import { PendingRequests } from '../session/pending-requests.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
+import { BYTES } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { frameOf, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One message at a worker: what the worker knows of it, and what its handler can do with it. */
 
-import type { Duration } from '@aeron/base/internal';
+import type { Bytes, Duration } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
-import type { Bytes } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { MAX_RECORD_LENGTH } from '../wire/records.ts';
 import {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages as applications see them, and how their values become records and back. */
 
-import type { Duration } from '@aeron/base/internal';
+import { type Bytes, type Duration, isName } from '@aeron/base/internal';
 import { type Schema, validate } from '../definition/shape.ts';
 import { storedValueOf } from '../definition/stored-values.ts';
 import { invalid } from '../session/calls.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
+import { BYTES } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { isName } from '../wire/fields.ts';
 import {
   type DecodedRecord,
   dueMsOf,

@@ -4,9 +4,9 @@
  * it is applied once, whatever happens to the leader.
  */
 
-import { fail } from '@aeron/base/internal';
+import { type Bytes, fail } from '@aeron/base/internal';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
-import { BYTES, type Bytes } from '../wire/bytes.ts';
+import { BYTES } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
 import { PUBLISH_RESULT } from '../wire/results.ts';

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of a topic as a program gives them, and what opening a topic does with them. See ADR 272. */
-import { AeronError } from '@aeron/base/internal';
+import { AeronError, isName } from '@aeron/base/internal';
 import { type CallOptions, invalid } from '../session/calls.ts';
-import { isName } from '../wire/fields.ts';
 import {
   MAX_ACCESS_COUNT,
   MIN_AGE_MS,

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types by which an application uses topics. */
-import type { Duration, Size } from '@aeron/base/internal';
+import type { Bytes, Duration, Size } from '@aeron/base/internal';
 import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
-import type { Bytes } from '../wire/bytes.ts';
 import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { FeedOptions } from './feed.ts';

@@ -1,15 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Bytes on every platform. Node's Buffer is used where it exists, because its pool and its texts are much faster. */
-
-/** A `Buffer` in Node and Bun. In a browser it is a `Uint8Array` whose `toString()` decodes UTF-8 too. */
-export type Bytes = typeof globalThis extends {
-  Buffer: {
-    /** Gives the type of Node's Buffer without naming it, so that a project needs no types of Node. */
-    isBuffer(value: unknown): value is infer NodeBuffer;
-  };
-}
-  ? NodeBuffer
-  : Uint8Array;
+import type { Bytes } from '@aeron/base/internal';
 
 /** The functions of `Buffer` that this package may use. */
 interface BytesFactory {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** MessagePack, with its timestamps for dates, and one extension for bigint. The only file that knows the library. */
+
+import { skipPackedValues } from '@aeron/base/internal';
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
 import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
-import { skipPackedValues } from './scanning.ts';
 
 /** Decimal digits in ASCII. A native integer would come back as a number, or make each long number a bigint. */
 const BIGINT_TYPE = 0;

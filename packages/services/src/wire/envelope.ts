@@ -3,14 +3,14 @@
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
  * `docs/reference/SERVICES.md` describes them for other languages.
  *
- * Only this file knows the positions of the fields, apart from that of a call's name in `scanning.ts`.
+ * Only this file knows the positions of the fields, apart from that of a call's name in `batch-framing.ts`.
  * All other code has objects with named fields, and converts them here:
  * `decodeX` takes the array, and `xFields` makes it.
  */
 
+import { isName, skipPackedValues } from '@aeron/base/internal';
 import { BUILT_IN_CALLS } from './built-in-calls.ts';
-import { COUNT, type Field, field, isCount, isName, mapOf } from './fields.ts';
-import { skipPackedValues } from './scanning.ts';
+import { COUNT, type Field, field, isCount, mapOf } from './fields.ts';
 import { PLAIN_NAME, TOPIC_NAME } from './topic-values.ts';
 import { isTraceparent } from './tracing.ts';
 

@@ -2,8 +2,8 @@
 /**
  * The kinds of value that the fields of built-in calls have. Each checks what a client has sent, and describes itself.
  */
+import { isName, MAX_NAME_LENGTH } from '@aeron/base/internal';
 
-const MAX_NAME_LENGTH = 255;
 const SHOWN_LENGTH = 60;
 
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
@@ -24,11 +24,6 @@ export type ValuesOf<Named extends Fields> = { readonly [Name in keyof Named]: V
 
 export function isCount(value: unknown): boolean {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-}
-
-/** Names are stored, so they must come back unchanged from a snapshot. */
-export function isName(value: unknown): boolean {
-  return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(value);
 }
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -10,8 +10,8 @@
  * header:  u8 length of the name | u16 length of the text | name | text
  * ```
  */
-import { hashOfKey } from '@aeron/base/internal';
-import { BYTES, type Bytes } from './bytes.ts';
+import { type Bytes, hashOfKey } from '@aeron/base/internal';
+import { BYTES } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
 /** It leaves room for the headers of a dead letter within the longest answer. */

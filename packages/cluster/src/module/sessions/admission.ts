@@ -8,16 +8,17 @@
  */
 import type { Image } from '@aeron/client';
 import type { ServiceCostsFields } from '@aeron/codecs/cluster';
-import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import {
+  AtomicBuffer,
   arrayHeaderLength,
   kindAt,
   listCount,
   MAX_LIST_HEADER_LENGTH,
   NO_KIND,
+  NS_PER_MS,
   putListHeader,
   skipPackedValues,
-} from '@aeron/services/internal';
+} from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';

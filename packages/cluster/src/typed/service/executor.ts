@@ -2,7 +2,7 @@
 /** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
 
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
-import { mix, mixText } from '@aeron/core/internal';
+import { isName, mix, mixText } from '@aeron/core/internal';
 import {
   checkpointText,
   EVENTS_TOPIC,
@@ -12,7 +12,6 @@ import {
   FrozenCopier,
   type Handler,
   type HandlerKind,
-  isName,
   MAX_DURATION_MS,
   MAX_KEY_LENGTH,
   MAX_RECORD_LENGTH,

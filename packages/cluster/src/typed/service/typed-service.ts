@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
 import type { AtomicBuffer } from '@aeron/core';
-import { resolveSettings, settingsTable } from '@aeron/core/internal';
+import { listCount, resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
   type Definition,
   decode,
   encode,
   firstVersionFields,
-  listCount,
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   outlineOf,

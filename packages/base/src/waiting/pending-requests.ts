@@ -1,16 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them.
+ * A client's requests to a cluster that wait for their answers. They are sent in the order of the calls, and one answer
+ * settles one of them. `ClusterClient` and the thin client both use this file, so it lies below both.
  */
-import { AeronError, type NanoClock, NS_PER_MS, type PendingCall, PendingCalls, toError } from '@aeron/base/internal';
-import type { Bytes } from '../wire/bytes.ts';
+import { AeronError, toError } from '../values/aeron-error.ts';
+import type { Bytes } from '../values/bytes.ts';
 import { AnswerProgress } from './answer-progress.ts';
-import type { Envelope, RequestLimits } from './call-transport.ts';
+import { type PendingCall, PendingCalls } from './pending-calls.ts';
+import { type NanoClock, NS_PER_MS } from './time.ts';
 
 /** Limits the repetitions of a request that makes the service close the session. */
 const CLOSE_LIMIT = 3;
 /** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
 const SUSPECT_AFTER_NS = 7e9;
+
+/** A protocol in which one message can carry several requests or answers. */
+export interface Envelope {
+  /** The greatest sum of the lengths of items that share a message. */
+  readonly maxListLength: number;
+  /** Makes one message of the items. It is valid until the next call. */
+  pack(items: readonly Uint8Array[]): Uint8Array;
+  /** Calls `onAnswer` for each answer in a message. */
+  unpack(data: Bytes, onAnswer: (id: number, answer: unknown) => void): void;
+}
+
+/** How a request is sent, and how long it waits. */
+export interface RequestLimits {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
+  readonly isPatient: boolean;
+  readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
+  /** Called each time that the request has been sent. */
+  readonly onSent: (() => void) | undefined;
+  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
+  readonly itemLength: number;
+  /**
+   * Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost.
+   */
+  readonly outlivesHistory?: boolean;
+  /**
+   * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
+   */
+  readonly waitsForNews?: boolean;
+}
+
+export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
+  const problem = 'the cluster has another history, because it was restored or founded anew';
+  const facts = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
+  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${facts}. It may lack what it has confirmed before`);
+}
 
 interface RequestPort<Outgoing, Incoming> {
   readonly clock: NanoClock;

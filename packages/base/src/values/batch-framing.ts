@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a list
- * begin, and their names. `envelope.ts` has the whole format. The bytes come from clients, and can be anything.
+ * begin, and their names. This is all that the consensus module knows of that format; `envelope.ts` of
+ * `@aeron/services` has the rest. The bytes come from clients, and can be anything.
  */
-import { fnv1a } from '@aeron/base/internal';
+import { fnv1a } from './replicated-hashes.ts';
 
-/** The envelope imports this file, and has the same numbers. A test compares them. */
+/** `envelope.ts` has the same numbers. A test compares them. */
 const COMMAND_TYPE = 1;
 const QUERY_TYPE = 2;
 /** A longer list is invalid. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { kindAt, kindOf, listCount, NO_KIND, putListHeader, skipPackedValues } from '@aeron/base/internal';
 import { encode } from './encoding.ts';
 import { COMMAND, MAX_LIST_COUNT, QUERY, requestFields } from './envelope.ts';
-import { kindAt, kindOf, listCount, NO_KIND, putListHeader, skipPackedValues } from './scanning.ts';
 
 const bytesOf = (value: unknown): Uint8Array => encode(value).slice();
 const kindIn = (bytes: Uint8Array): number => kindAt(bytes, 0, bytes.length);
