@@ -10,9 +10,8 @@ WORKDIR /build
 COPY . .
 RUN npm run build
 RUN mkdir -p /packed/recordings && npm pack --pack-destination /packed --loglevel=error \
-    -w packages/base -w packages/gateway \
-    -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
-    -w packages/services -w packages/cluster -w packages/topics -w packages/view -w samples
+    -w packages/base -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
+    -w packages/cluster -w packages/services -w packages/typed -w packages/topics -w packages/view -w samples
 
 # The published packages, without sources, compiler and development dependencies.
 FROM node:${NODE_VERSION}-slim AS driver-files
@@ -28,7 +27,7 @@ RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
 
 FROM archive-files AS samples-files
 RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-services-*.tgz /packed/aeron-gateway-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
+    /packed/aeron-services-*.tgz /packed/aeron-typed-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
     /packed/aeron-view-*.tgz /packed/aeron-samples-*.tgz
 
 FROM node:${NODE_VERSION}-slim AS driver

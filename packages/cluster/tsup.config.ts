@@ -7,11 +7,11 @@ export default defineConfig(
     index: 'src/index.ts',
     internal: 'src/internal.ts',
     'low-level': 'src/low-level.ts',
-    typed: 'src/typed.ts',
+    launcher: 'src/launcher.ts',
+    tool: 'src/tool.ts',
     testing: 'src/testing.ts',
     // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'node-thread': 'src/bin/node-thread.ts',
-    'gateway-thread': 'src/bin/gateway-thread.ts',
     'health-thread': 'src/bin/health-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',

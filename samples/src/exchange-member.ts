@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member of the exchange, with its page. See docs/guides/cluster-exchange.md. */
-import { serve } from '@aeron/cluster/typed';
+import { serve } from '@aeron/typed';
 import { program } from 'commander';
 import { v1, v2 } from './exchange/exchange.ts';
 import { serveSite } from './exchange/site.ts';

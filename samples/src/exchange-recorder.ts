@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Copies the trades of the exchange to SQLite: exchange-recorder FILE KEY-FILE PEERS-FILE [MEMBER…]. */
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { program } from 'commander';
 import { v2 } from './exchange/exchange.ts';
 import { recordTrades } from './exchange/record-trades.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Something to watch: the operator opens two accounts, and trades between them at random. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { program } from 'commander';
 import { CASH, v2 } from './exchange/exchange.ts';
 

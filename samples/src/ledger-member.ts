@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One member of the replicated ledger, with its HTTP API. See docs/guides/cluster-ledger.md. */
-import { serve } from '@aeron/cluster/typed';
+import { serve } from '@aeron/typed';
 import { serve as listen } from '@hono/node-server';
 import { program } from 'commander';
 import { createApi } from './ledger/api.ts';

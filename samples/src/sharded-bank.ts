@@ -2,7 +2,7 @@
 /**
  * The programs of a bank on several clusters: a member, the relays and a client. See docs/guides/cluster-sharding.md.
  */
-import { connect, serve } from '@aeron/cluster/typed';
+import { connect, serve } from '@aeron/typed';
 import { program } from 'commander';
 import { defineShard, relay, type Shard, shardOf } from './shards/bank.ts';
 

@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';

@@ -6,7 +6,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, defineService } from '@aeron/cluster/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, defineService } from '@aeron/cluster/typed';
 import { formatPeer, formatPrivateKey } from '@aeron/codecs/internal';
+import { connect, defineService } from '@aeron/typed';
 import { buildSync } from 'esbuild';
 import * as v from 'valibot';
 import { nodePlatform } from '../../packages/core/src/platform/node/node-platform.ts';

@@ -5,7 +5,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

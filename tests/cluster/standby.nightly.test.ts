@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
-import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
+import { connect, defineService, type ServeOptions } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

@@ -4,7 +4,7 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineService, serve } from '@aeron/cluster/typed';
+import { defineService, serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, defineService } from '@aeron/cluster/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

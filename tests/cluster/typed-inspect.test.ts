@@ -10,7 +10,7 @@ import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
 const LIMIT_MS = 200_000;
-const TOOL = join(__dirname, '../../packages/cluster/dist/bin/cluster-tool.js');
+const TOOL = join(__dirname, '../../packages/typed/dist/bin/aeron-typed.js');
 const LONG_NOTE = 'x'.repeat(20_000);
 
 jest.setTimeout(LIMIT_MS);
@@ -185,7 +185,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
     1,
     expect.stringMatching(
-      /^no difference: calls=7 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
+      /^no difference: calls=7 .*\nthe migration works: version=2 .*\naeron-typed: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

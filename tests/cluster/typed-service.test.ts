@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect, defineService, type KeyFileOptions, serve } from '@aeron/cluster/typed';
+import { connect, defineService, type KeyFileOptions, serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';

@@ -12,7 +12,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect, defineService } from '@aeron/cluster/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 import { createNetwork, timed } from '../chaos/machine.ts';
 import { until } from '../support/until.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The application of a pod, as in the guide. On purpose, it does not handle signals.
-import { createTypedService, defineService, serve, table } from '@aeron/cluster/typed';
+import { createTypedService, defineService, serve, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const counter = defineService({ version: 1, state: { counts: table() } }).command('add', v.void(), ({ state }) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls the service of tests/cluster/programs/typed-member.mjs without end: client.mjs OPTIONS_AS_JSON
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect, defineService } from '@aeron/cluster/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 
 const LIMIT_MS = 90_000;

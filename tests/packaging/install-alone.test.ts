@@ -23,8 +23,8 @@ describe('packed packages', () => {
   const folder = temporaryFolder();
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  // The smallest and the largest set of dependencies that users install.
-  const packages = variants(PACKAGES, ({ folder }) => folder === 'services' || folder === 'cluster');
+  // The thin client, the top of Aeron's layer, and the top of ours.
+  const packages = variants(PACKAGES, ({ folder }) => ['services', 'cluster', 'topics'].includes(folder));
   it.each(packages.map((each) => [each.manifest.name, each]))(
     '%s installs with only the packages that it needs',
     (name, each) => {
@@ -41,6 +41,11 @@ describe('packed packages', () => {
         // The thin client brings no native code.
         const all = readdirSync(join(alone.path, 'node_modules')).filter((one) => !/^[.@]/.test(one));
         expect([...installed, ...all]).toEqual(['@aeron/base', '@aeron/services', 'ws']);
+      }
+      if (each.folder === 'cluster') {
+        // Aeron's cluster brings neither our additions nor the libraries of the gateway.
+        const all = [...installed, ...readdirSync(join(alone.path, 'node_modules'))];
+        expect(all.filter((one) => /^(@aeron\/(services|typed|topics)|jose|ws)$/.test(one))).toEqual([]);
       }
       if (!TOOLS.includes(each.folder)) {
         expect(lengthOf(join(alone.path, 'node_modules'))).toBeLessThan(INSTALLED_LENGTH_MAX);

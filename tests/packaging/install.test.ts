@@ -52,7 +52,7 @@ describe('packed packages', () => {
     ['esm', 'mjs'],
     ['cjs', 'cjs'],
   ] as const)('say in a bundle of format %s that a cluster member must be external', (format, extension) => {
-    const contents = `import { defineService, serve } from '@aeron/cluster/typed';
+    const contents = `import { defineService, serve } from '@aeron/typed';
       serve(defineService({ version: 1, state: {} }), { self: 'localhost:9900', directory: 'member' });`;
     const { status, stderr } = together.attempt(`member.${extension}`, bundle(contents, format));
     expect([status, stderr]).toEqual([1, expect.stringMatching(/Error: a bundle lacks .*mark @aeron\/\* as external/)]);

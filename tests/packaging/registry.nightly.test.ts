@@ -22,9 +22,8 @@ const VERDACCIO = 'verdaccio@6.2.9';
 const INSTALLED_BESIDE: Readonly<Record<string, readonly string[]>> = {
   agent: ['@aeron/driver'],
   client: ['@aeron/driver'],
-  cluster: ['valibot'],
-  gateway: ['@aeron/topics'],
-  services: ['valibot', '@aeron/cluster'],
+  services: ['valibot', '@aeron/typed'],
+  typed: ['valibot'],
 };
 
 const folder = temporaryFolder();

@@ -117,7 +117,7 @@ function install(platform: Platform, project: string): void {
     npm_config_ignore_scripts: 'true',
     ...(target && { npm_config_os: target.os, npm_config_cpu: target.cpu }),
   };
-  must(root, ['npm', 'run', 'install-into', '--', project, 'cluster', 'view'], machine);
+  must(root, ['npm', 'run', 'install-into', '--', project, 'typed', 'view'], machine);
   cpSync(fileURLToPath(new URL('./examples', import.meta.url)), project, { recursive: true });
   if (trials.includes('demos')) {
     const { dependencies } = JSON.parse(readFileSync(join(root, 'samples', 'package.json'), 'utf8'));

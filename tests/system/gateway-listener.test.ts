@@ -8,8 +8,6 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectSecurely } from 'node:tls';
-import { type GatewayOptions, planGateway } from '@aeron/gateway/internal';
-import { listen } from '@aeron/gateway/server';
 import {
   decodeControlFrame,
   encodeControlFrame,
@@ -19,6 +17,9 @@ import {
 } from '@aeron/services/internal';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import { type ClientOptions, WebSocket } from 'ws';
+import { listen } from '../../packages/typed/src/gateway/listener/listen.ts';
+import type { GatewayOptions } from '../../packages/typed/src/gateway/plan/options.ts';
+import { planGateway } from '../../packages/typed/src/gateway/plan/plan.ts';
 import { HOUR_MS, http, newKey } from '../support/gateway-http.ts';
 import { until } from '../support/until.ts';
 

@@ -92,6 +92,11 @@ const ROWS: Record<string, Row> = {
     failures: ['MISSING members', 'DAMAGED describe'],
     reports: 'tests/sim/cluster-nodes/backup/member-commands.test.ts',
   },
+  'aeron-typed': {
+    badValue: 'DAMAGED inspect MISSING calls --from soon',
+    failures: ['MISSING members', 'DAMAGED describe'],
+    reports: 'tests/cluster/typed-inspect.test.ts',
+  },
   'aeron-stat': { ...driverTool(' watch=false'), failures: ['-d MISSING', '-d DAMAGED'] },
   'backlog-stat': driverTool(),
   'driver-tool': driverTool(),

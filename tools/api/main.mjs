@@ -10,7 +10,7 @@ import { readPackages } from '../bootstrap/packages.cjs';
 
 /** Entries without a promise of stability, and one without exports. */
 const NOT_FOR_USERS =
-  /\/internal$|^core\/(?!index)|^codecs\/(archive|cluster|metrics)$|^driver\/(?!index)|^agent\/register$|^gateway\/server$/;
+  /\/internal$|^core\/(?!index)|^codecs\/(archive|cluster|metrics)$|^driver\/(?!index)|^agent\/register$|^cluster\/(launcher|tool)$/;
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');

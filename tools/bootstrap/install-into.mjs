@@ -7,7 +7,7 @@ import { ensureBundled, ensureDeclared } from './build.mjs';
 import { npmCommand } from './npm-command.mjs';
 import { readPackages } from './packages.cjs';
 
-/** It brings client, driver, archive and cluster with it. */
+/** It brings client, driver, archive, cluster and typed services with it. */
 const USUAL_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';

@@ -3,7 +3,7 @@
 
 import { MEMBER_METRICS, SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
-import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/typed/service/observer.ts';
+import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/status/service-metrics.ts';
 import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/codecs/src/metrics/prometheus.ts';
 import {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A plugin of TypeDoc. It names each entry as users import it: `cluster/src/typed` becomes `@aeron/cluster/typed`.
+// A plugin of TypeDoc. It names each entry as users import it: `cluster/src/testing` becomes `@aeron/cluster/testing`.
 import { Converter } from 'typedoc';
 
 export function nameEntries({ converter }) {

@@ -10,18 +10,20 @@ import { nameEntries } from './entry-names.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const published = readPackages(root).filter(({ isPrivate }) => !isPrivate);
 /** Entries with an API for users, besides the main one. */
-const FURTHER_ENTRY_POINTS = ['low-level', 'metrics', 'sbe', 'tool', 'typed'];
-/** The testing entry of core is for this repository alone. */
-const TEST_KIT = 'packages/cluster/testing';
+const FURTHER_ENTRY_POINTS = ['client', 'low-level', 'metrics', 'sbe'];
+/** Other packages have entries with these names too, which are for this repository alone. */
+const TOOLS_AND_TEST_KITS = ['archive/tool', 'typed/tool', 'cluster/testing', 'typed/testing'];
 
 /** @type {Partial<import('typedoc').TypeDocOptions>} */
 export default {
   name: 'Aeron in TypeScript',
-  entryPoints: published.flatMap(({ folder, entryPoints }) =>
+  entryPoints: published.flatMap(({ name, folder, entryPoints }) =>
     entryPoints
       .filter(
         (entryPoint) =>
-          entryPoint === 'index' || FURTHER_ENTRY_POINTS.includes(entryPoint) || `${folder}/${entryPoint}` === TEST_KIT,
+          entryPoint === 'index' ||
+          FURTHER_ENTRY_POINTS.includes(entryPoint) ||
+          TOOLS_AND_TEST_KITS.includes(`${name}/${entryPoint}`),
       )
       .map((entryPoint) => join(root, folder, 'src', `${entryPoint}.ts`)),
   ),

@@ -124,7 +124,7 @@ it.each(PROGRAMS)('%s reads each option that it accepts', (_name, path) => {
 it('finds the options that a command does not read', () => {
   const { commands } = rowsOf(Object.fromEntries(PROGRAMS)['cluster-tool'] ?? '');
   const row = commands.find(({ parent }) => parent.getText().startsWith('restore:')) as ts.Node;
-  const foreign = ['follow', 'fromPosition', 'isDryRun', 'keepLast', 'timeoutNs'];
+  const foreign = ['follow', 'isDryRun', 'keepLast', 'timeoutNs'];
   expect(declaredKeys(row)).toContain('to');
   expect(unread(row, ['to', ...foreign])).toEqual(foreign);
 });

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { upwardDependencies } from './rules/imports.ts';
 import { parseSource } from './source-files.ts';
 import { tidy } from './tidy.ts';
 
@@ -19,12 +20,23 @@ describe('tidy', () => {
     ['packages/services/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
     ['packages/services/src/a.ts', "import { x } from '@aeron/base/internal';", []],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver';", ['imports']],
+    ['packages/cluster/src/a.ts', "import type { X } from '@aeron/services/internal';", ['imports']],
+    ['packages/cluster/src/a.test.ts', "import { x } from '@aeron/typed';", ['imports']],
+    ['packages/typed/src/a.ts', "import { x } from '@aeron/cluster';", []],
     ['packages/codecs/src/uri/a.ts', "import fs from 'node:fs';", ['imports']],
     ['packages/core/src/platform/node/files.ts', "import fs from 'node:fs';", []],
     ['packages/driver/src/ipc/a.ts', "import { x } from '../index.ts';", ['imports']],
     ['packages/driver/src/ipc/a.ts', "import { x } from './b';", ['imports']],
   ])('checks the import table: %s %s', (path, body, expected) => {
     expect(findingsFor(path, body)).toEqual(expected);
+  });
+
+  it('refuses a package of Aeron that depends on one of our additions', () => {
+    const findings = upwardDependencies([
+      { name: 'cluster', imports: ['archive', 'services'] },
+      { name: 'topics', imports: ['cluster', 'typed'] },
+    ]);
+    expect(findings.map(({ path }) => path)).toEqual(['packages/cluster/package.json']);
   });
 
   it.each([

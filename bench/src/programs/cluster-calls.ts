@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures awaited calls of a cluster: `ClusterClient.request` of an echoing service, or commands of a typed one. */
 import { ClusterClient } from '@aeron/cluster';
-import { connect as connectTyped } from '@aeron/cluster/typed';
+import { connect as connectTyped } from '@aeron/typed';
 import { connect, integer, text } from './arguments.ts';
 import { counters } from './typed-service.ts';
 

@@ -3,7 +3,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { integer, text } from './arguments.ts';
 import { accounts } from './typed-service.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One client starts costly calls at a fixed rate, whether or not they are answered. Another one times cheap calls. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { integer, text } from './arguments.ts';
 import { Latencies } from './latencies.ts';
 import { COSTLY_CALL_MS, costly } from './typed-service.ts';

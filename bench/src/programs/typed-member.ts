@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member of a typed service of the benchmark, with default settings. It ends with its input. */
 import { once } from 'node:events';
-import { type Definition, serve } from '@aeron/cluster/typed';
+import { type Definition, serve } from '@aeron/typed';
 import { text } from './arguments.ts';
 import { accounts, costly } from './typed-service.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Fills a typed service with accounts. Then it calls one command after the other, while the members take snapshots. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { integer, text } from './arguments.ts';
 import { Snapshots } from './tail/snapshots.ts';
 import { accounts } from './typed-service.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The typed services of the benchmark. */
-import { createTypedService, defineService, table } from '@aeron/cluster/typed';
+import { createTypedService, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 /** Each call is validated, and changes one row. */

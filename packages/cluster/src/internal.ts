@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For other packages of this project. Not a stable API. */
+/** What a service or a client in another package of this project needs. Not a stable API. */
 
-export { memberAt } from './config/cluster-members.ts';
-export { servedMemberSettings } from './launcher/serve.ts';
-export { optimiseEarly } from './launcher/v8-options.ts';
-export { clusterToolProgram } from './tools/program.ts';
-export { clusterToolSettings } from './tools/tool-call.ts';
+export { formatClusterMembers, formatIngressEndpoints, memberAt } from './config/cluster-members.ts';
+export { directorySettings } from './config/directory-settings.ts';
+export { ENGINE, type Engine, requireLevel } from './config/engine.ts';
+export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from './consensus/disk-levels.ts';
+export { PIECE_HEADER_LENGTH } from './files/file-pieces.ts';
+export { storedMembers } from './files/member-record.ts';
+export { DEFAULT_ADDRESS, isAddress, membersOf, replyEndpointsOf } from './launcher/port-plan.ts';
+export { socketDefaults } from './launcher/socket-defaults.ts';
+export { ENTRY_OVERHEAD_LENGTH, SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
+export { deadlineOf, type Moment, nowMsOf } from './service/cluster-time.ts';
+export { type Membership, membershipOf } from './service/membership.ts';
+export { MEMBER_PRINCIPAL } from './state/session-owner.ts';
+export { SERVICE_METRIC_TYPE_ID } from './status/service-metrics.ts';

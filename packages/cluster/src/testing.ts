@@ -8,12 +8,9 @@
 export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
 export { simulateWork } from './testing/kit/service-thread.ts';
 export {
-  type ServiceSimulation,
-  type ServiceSimulationOptions,
   SimulationFailure,
   type SimulationReport,
   simulate,
-  simulateService,
 } from './testing/kit/simulate.ts';
 export type { SimulatedCluster, SimulationOptions } from './testing/kit/simulated-cluster.ts';
 export type { CrashKind, FileCopy, NodeDisk, SimulatedNode } from './testing/kit/simulated-node.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Defines replicated services, and connects to them and to topics through a gateway. It has no native code, and runs in
- * Node, Bun and browsers. `@aeron/cluster/typed` exports all of this too, and adds `serve` and connections over UDP.
+ * Node, Bun and browsers. `@aeron/typed` exports all of this too, and adds `serve` and connections over UDP.
  *
  * @packageDocumentation
  */

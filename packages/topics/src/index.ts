@@ -5,6 +5,8 @@
  *
  * @packageDocumentation
  */
+
+export { type OpenOnce, openOnce } from '@aeron/core';
 export {
   type AdminCalls,
   CallError,
@@ -37,8 +39,7 @@ export {
   type WaitingMessage,
   type WorkMessage,
   type WorkOptions,
-} from '@aeron/cluster/typed';
-export { type OpenOnce, openOnce } from '@aeron/core';
+} from '@aeron/typed';
 export {
   type Connection,
   connect,

@@ -3,7 +3,7 @@
  * The rules of an exchange: order books with price-time priority, orders that expire, and accounts with permissions.
  * Callers are the names of keys. Version 2 adds orders that never rest, and lists the orders of an account.
  */
-import { type ContextOf, defineService, table } from '@aeron/cluster/typed';
+import { type ContextOf, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const Name = v.pipe(v.string(), v.regex(/^[\w-]{1,32}$/));

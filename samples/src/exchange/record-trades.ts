@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A downstream consumer: a table in SQLite with one row for each trade. */
-import type { ClientOf } from '@aeron/cluster/typed';
+import type { ClientOf } from '@aeron/typed';
 import Database from 'libsql';
 import type { v2 } from './exchange.ts';
 

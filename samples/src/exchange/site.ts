@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The live book in the browser. A page gets the book, and then each change from exactly there. */
-import { CallError, type ClientOf } from '@aeron/cluster/typed';
+import { CallError, type ClientOf } from '@aeron/typed';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 import { streamSSE } from 'hono/streaming';

@@ -3,7 +3,7 @@
  * The HTTP API of the ledger. Amounts are decimal strings. A POST with the header `Idempotency-Key` can be repeated at
  * any member.
  */
-import { CallError } from '@aeron/cluster/typed';
+import { CallError } from '@aeron/typed';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { HTTPException } from 'hono/http-exception';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A downstream consumer: a file with one line for each event of the ledger. */
 import { appendFile, readFile, truncate } from 'node:fs/promises';
-import type { ServiceClient } from '@aeron/cluster/typed';
+import type { ServiceClient } from '@aeron/typed';
 import type { v2 } from './ledger.ts';
 
 export type Ledger = ServiceClient<NonNullable<typeof v2.shape>>;

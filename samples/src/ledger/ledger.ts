@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules of a ledger: accounts, transfers, and holds that expire. Version 2 charges a fee. */
-import { type ContextOf, createTypedService, defineService, table } from '@aeron/cluster/typed';
+import { type ContextOf, createTypedService, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const Name = v.pipe(v.string(), v.regex(/^[\w-]{1,64}$/));

@@ -3,7 +3,7 @@
  * A bank whose accounts are spread over several clusters. Each cluster is one shard. See
  * docs/guides/cluster-sharding.md.
  */
-import { type ClientOf, type ContextOf, defineService, table } from '@aeron/cluster/typed';
+import { type ClientOf, type ContextOf, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const Account = v.pipe(v.string(), v.regex(/^[\w-]{1,64}$/));

@@ -3,8 +3,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { serve } from '@aeron/cluster/typed';
 import { formatPrivateKey } from '@aeron/codecs/internal';
+import { serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../../support/child.ts';
 import { type HttpOptions, http, newKey, openHttp } from '../../support/gateway-http.ts';

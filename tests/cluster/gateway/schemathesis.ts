@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { serve } from '@aeron/cluster/typed';
+import { serve } from '@aeron/typed';
 import { http, newKey } from '../../support/gateway-http.ts';
 import { freeAddress } from '../../support/ports.ts';
 import { shop } from './shop.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A service for the tests of the HTTP API. */
-import { defineService, table } from '@aeron/cluster/typed';
+import { defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const Tree: v.GenericSchema = v.object({ children: v.array(v.lazy(() => Tree)) });

@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { connect, defineService } from '@aeron/cluster/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 
 const PROGRAM = fileURLToPath(new URL('../programs/typed-member.mjs', import.meta.url));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member with many rows: large-member.mjs OPTIONS_AS_JSON. With `fill`, it adds rows. It prints what the table holds.
-import { defineService, serve, table } from '@aeron/cluster/typed';
+import { defineService, serve, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const ROWS_PER_CALL = 2000;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member of a small ledger: ledger-member.mjs OPTIONS_AS_JSON.
-import { defineService, serve, table } from '@aeron/cluster/typed';
+import { defineService, serve, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const ledger = defineService({ version: 1, state: { balances: table() }, events: { paid: v.string() } })

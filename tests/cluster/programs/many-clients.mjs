@@ -4,8 +4,8 @@
 // It fails if a client loses its session.
 import { createInterface } from 'node:readline';
 import { Aeron } from '@aeron/client';
-import { connect, defineService } from '@aeron/cluster/typed';
 import { MediaDriver } from '@aeron/driver';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 
 /** On two cores that members and clients share, the last of 1,000 clients waits about a minute for a new leader. */

@@ -2,7 +2,7 @@
 // A traced member of the shop, with a client in its process: shop-member.mjs OPTIONS_AS_JSON.
 // Each line on standard input is a call: [name, input, options]. It prints the outcome with the spans of that call.
 import { createInterface } from 'node:readline';
-import { serve } from '@aeron/cluster/typed';
+import { serve } from '@aeron/typed';
 import { trace } from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { shopWith } from './shop.mjs';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A typed service that logs and traces.
-import { defineService, table } from '@aeron/cluster/typed';
+import { defineService, table } from '@aeron/typed';
 import { trace } from '@opentelemetry/api';
 import pino from 'pino';
 import * as v from 'valibot';

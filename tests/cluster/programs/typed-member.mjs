@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member of a typed service: typed-member.mjs OPTIONS_AS_JSON. Lines on standard input are "glitch" and "close".
 import { createInterface } from 'node:readline';
-import { defineService, serve, table } from '@aeron/cluster/typed';
+import { defineService, serve, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const { step, ...options } = JSON.parse(process.argv[2]);

@@ -18,7 +18,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { connect, serve } from '@aeron/cluster/typed';
+import { connect, serve } from '@aeron/typed';
 import { freeAddress } from '../../support/ports.ts';
 import { soakService } from './service.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The service of the soak run. Each command replaces a row, and some set a timer that deletes it. */
-import { defineService, table } from '@aeron/cluster/typed';
+import { defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 const EXPIRY_MS = 5000;

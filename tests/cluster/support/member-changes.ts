@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
-import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
+import { connect, defineService, type ServeOptions } from '@aeron/typed';
 import * as v from 'valibot';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { until } from '../../support/until.ts';

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
-import { defineService, serve as serveService } from '@aeron/cluster/typed';
 import { serve } from '@aeron/topics';
+import { defineService, serve as serveService } from '@aeron/typed';
 
 const LONG_TEXT = 'everything'.repeat(1000);
 

@@ -2,7 +2,7 @@
 // In CI, this feature is tested by interop/cluster/consensus-module and sim/cluster-nodes/queries.
 /** The ledger sample under a consensus module of the reference. */
 import { join } from 'node:path';
-import { connect } from '@aeron/cluster/typed';
+import { connect } from '@aeron/typed';
 import { v2 } from '../../../samples/src/ledger/ledger.ts';
 import { until } from '../../support/until.ts';
 import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';

@@ -56,8 +56,7 @@ for (const entry of ${JSON.stringify(entries)}) {
     continue;
   }
   const [esm, cjs] = [Object.keys(await import(entry)), Object.keys(require(entry))];
-  // The main entry of the gateway has only types.
-  assert.equal(esm.length === 0, entry === '@aeron/gateway', entry);
+  assert.ok(esm.length > 0, entry);
   // Node adds this name to a CommonJS module.
   const names = (keys) => keys.filter((key) => key !== 'module.exports' && key !== 'default').sort();
   assert.deepStrictEqual(names(esm), names(cjs), entry);

@@ -7,6 +7,7 @@ import { REMEDIES } from '@aeron/cluster/consensus/refusals';
 import { COMMANDS as CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
 import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
 import { COMMANDS as TOPIC_COMMANDS } from '@aeron/topics/tool/commands';
+import { COMMANDS as TYPED_COMMANDS } from '@aeron/typed/tools/commands';
 import ts from 'typescript';
 import { readPackages } from '../../../tools/bootstrap/packages.cjs';
 import { OTHER_ADVICE, PROOFS } from './proofs.ts';
@@ -19,16 +20,17 @@ const NO_PRODUCT = /\.test\.ts$|\/(testing|fixtures|generated|conformance)\//;
 const NEEDS_NO_PROOF = /\/(bin|tools?)\/|\/refusals\.ts$/;
 /** These fields are help texts. */
 const HELP_FIELDS = ['doc', 'description', 'examples'];
-/** The first two tools take a directory before the command. Without it, the line does not work as it is printed. */
+/** The first three tools take a directory before the command. Without it, the line does not work as it is printed. */
 const COMMAND =
-  /\b(?:(cluster-tool|archive-tool) \S+(?: ([a-z-]+))?|(aeron-(?:topics|cluster|key)|driver-tool) ([a-z][a-z-]*))/g;
+  /\b(?:(cluster-tool|archive-tool|aeron-typed) \S+(?: ([a-z-]+))?|(aeron-(?:topics|cluster|key)|driver-tool) ([a-z][a-z-]*))/g;
 const OPTION = /(?<= )--[a-z][a-z-]+/g;
 /** Options of Node and of npx. */
 const FOREIGN_OPTIONS = ['--max-old-space-size', '--import', '--no-install'];
 const TABLES: Readonly<Record<string, object>> = {
   'archive-tool': ARCHIVE_COMMANDS,
   'cluster-tool': CLUSTER_COMMANDS,
-  'aeron-topics': { ...TOPIC_COMMANDS, ...BACKUP_COMMANDS, serve: true, 'cluster-tool': true },
+  'aeron-typed': TYPED_COMMANDS,
+  'aeron-topics': { ...TOPIC_COMMANDS, ...BACKUP_COMMANDS, serve: true, 'cluster-tool': true, 'aeron-typed': true },
 };
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

@@ -2,12 +2,14 @@
 /** A topic server with messages, snapshots and a purged log, and a shell for the commands that its errors name. */
 import { dirname } from 'node:path/posix';
 import { memberAt } from '@aeron/cluster/config/cluster-members';
-import { clusterToolProgram } from '@aeron/cluster/internal';
+import { clusterToolProgram } from '@aeron/cluster/tool';
 import { findCommand, resolveSettings } from '@aeron/core/internal';
 import { parseCommandLine } from '@aeron/core/program';
 import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
 import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';
 import { toolSettings } from '@aeron/topics/tool/tool-settings';
+import { typedToolProgram } from '@aeron/typed/internal';
+import { TypedTool } from '@aeron/typed/tool';
 import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { type Cluster, Machine, runTool, type ToolResult } from '../cluster-nodes/operator/machine.ts';
 import { range, run, type Stage, texts } from '../topics/stage.ts';
@@ -125,6 +127,10 @@ export class Site {
     }
     if (program === 'aeron-topics') {
       return this.#topicsTool(machine, words);
+    }
+    if (program === typedToolProgram.name) {
+      const call = parseCommandLine(typedToolProgram, words);
+      return runTool(this.cluster, machine.name, call.arguments, killAfterMs, undefined, call.resolve(), TypedTool);
     }
     expect(program).toBe(clusterToolProgram.name);
     const call = parseCommandLine(clusterToolProgram, words);

@@ -40,7 +40,7 @@ interface Advice {
   readonly command: string;
 }
 
-const COMMAND_LINE = /(cluster-tool|aeron-topics) .*?(?=[.,;:] |"|$)/m;
+const COMMAND_LINE = /(cluster-tool|aeron-typed|aeron-topics) .*?(?=[.,;:] |"|$)/m;
 
 export const stepsIn = (text: string): Step[] =>
   (Object.keys(WORDS) as Step[]).filter((step) => text.includes(WORDS[step]));

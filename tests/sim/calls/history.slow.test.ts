@@ -3,7 +3,7 @@
 import { ArchiveClient, type Checkpoint, FROM_START, type RecordedPublication } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { simulateService } from '@aeron/cluster/testing';
+import { simulateService } from '@aeron/typed/testing';
 import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { bankV1, pay } from '../typed/bank.ts';
 import { IPC } from './call-scene.ts';

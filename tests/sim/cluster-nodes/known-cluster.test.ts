@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients keep the members and the history that they have learnt. */
 import { ClusterTool } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 
 const service = defineService({ version: 1, state: { rows: table<true>() } })

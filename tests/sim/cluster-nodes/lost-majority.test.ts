@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ClusterTool } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { hasReported } from './counter-service.ts';
 

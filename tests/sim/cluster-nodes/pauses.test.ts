@@ -4,8 +4,9 @@
  * holds its process.
  */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { MODULE_STATES } from '../../../packages/cluster/src/consensus/states.ts';
 import { count, createCounter, expectCount, TOGGLE } from './counter-service.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Members agree on the settings and declarations that decide what a client may do. */
 import { type Authenticator, SimpleAuthenticator } from '@aeron/client/low-level';
-import { type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
-import { defineService } from '@aeron/cluster/typed';
+import { type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { defineService } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { createCounter, hasReported } from './counter-service.ts';
 

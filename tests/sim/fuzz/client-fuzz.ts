@@ -3,8 +3,9 @@
  * The hostile client against a whole member with a typed service. An honest client goes on, and each of its commands is
  * applied once.
  */
-import { simulateService } from '@aeron/cluster/testing';
+
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { simulateService } from '@aeron/typed/testing';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { HostileClient, Move } from '../hostile/hostile-client.ts';
 import { HOSTILE_PROPERTIES, HostileScene } from '../hostile/hostile-scene.ts';

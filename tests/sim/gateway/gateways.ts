@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Real relays and thin clients on a simulated cluster. Pipes with a delay stand in for their WebSockets. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
-import { GatewayUpstream } from '@aeron/cluster/launcher/gateway-upstream';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/testing';
-import type { Connection } from '@aeron/gateway/relay/ports';
-import { Relay } from '@aeron/gateway/relay/relay';
 import {
   type ClientHost,
   createClient,
@@ -17,6 +14,9 @@ import {
   type ServiceCalls,
   type Shape,
 } from '@aeron/services/internal';
+import type { Connection } from '@aeron/typed/gateway/relay/ports';
+import { Relay } from '@aeron/typed/gateway/relay/relay';
+import { GatewayUpstream } from '@aeron/typed/launcher/gateway-upstream';
 
 const CONNECT_TIMEOUT_MS = 60_000;
 const DELAY_MS = 2;

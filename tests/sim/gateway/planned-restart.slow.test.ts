@@ -2,9 +2,10 @@
 /** In virtual time, work is almost free. So a long call here has waited for a timer. See ADR 288. */
 import { ClusterTool } from '@aeron/cluster';
 import { FOLLOW_AFTER_TRANSFER_MS } from '@aeron/cluster/launcher/cluster-node';
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { defineService } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { buildNetwork, openReplyPorts } from '../cluster-nodes/client-networks.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sessions that share the streams of a gateway keep their own rights, turns and order. See ADR 280 to 282. */
-import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
-import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
-import { Sessions } from '@aeron/gateway/relay/sessions';
+
+import { simulateWork } from '@aeron/cluster/testing';
 import { ANSWER_FRAME, encode, encodeControlFrame, frameOf, QUERY, QUERY_FRAME } from '@aeron/services/internal';
+import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
+import { Sessions } from '@aeron/typed/gateway/relay/sessions';
+import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { Batch, expectLightCalls, STAGE } from '../cluster-nodes/admission-stage.ts';
 import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';

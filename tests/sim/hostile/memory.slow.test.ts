@@ -20,14 +20,14 @@ import { memoryOfResponse } from '../../../packages/client/src/api/waiting-respo
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
-import { answerBuiltIn } from '../../../packages/cluster/src/topics/service/built-in-queries.ts';
-import { WaitingReaders } from '../../../packages/cluster/src/topics/service/waiting-readers.ts';
-import { memoryFiles } from '../../../packages/cluster/src/topics/store/fixtures/memory-files.ts';
-import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/topics/store/topic.ts';
-import { Executor } from '../../../packages/cluster/src/typed/service/executor.ts';
-import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
 import { NO_RULES } from '../../../packages/services/src/definition/rules.ts';
 import { decode, encode } from '../../../packages/services/src/wire/encoding.ts';
+import { Executor } from '../../../packages/typed/src/service/executor.ts';
+import { ServiceState } from '../../../packages/typed/src/state/service-state.ts';
+import { answerBuiltIn } from '../../../packages/typed/src/topics/service/built-in-queries.ts';
+import { WaitingReaders } from '../../../packages/typed/src/topics/service/waiting-readers.ts';
+import { memoryFiles } from '../../../packages/typed/src/topics/store/fixtures/memory-files.ts';
+import { DEFAULT_SETTINGS } from '../../../packages/typed/src/topics/store/topic.ts';
 
 const MIB = 1024 ** 2;
 /** For what the test runner allocates meanwhile. */

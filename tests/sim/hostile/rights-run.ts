@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics. */
 import { createHash } from 'node:crypto';
-import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
+import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { BUILT_IN_CALLS, type BuiltInName, type TopicRight } from '@aeron/services/internal';
 import { topicService } from '@aeron/topics';
+import { simulateService } from '@aeron/typed/testing';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
 import { CALL_NAMES } from './call-inputs.ts';

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The course of the scenario `rights`, and its invariants. They use only answers, counters and the free disk space. */
-import type { ServiceSimulation, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import type { Definition, ServiceClient, Topic } from '@aeron/cluster/typed';
+
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { isAeronError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import { type BuiltInName, EVENTS_TOPIC, type TopicRight } from '@aeron/services/internal';
 import type { topicService } from '@aeron/topics';
+import type { Definition, ServiceClient, Topic } from '@aeron/typed';
+import type { ServiceSimulation } from '@aeron/typed/testing';
 import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
 import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
 import { expectThat } from '../model/expect.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
-import { Shares } from '@aeron/cluster/machine/shares';
-import { Guard } from '@aeron/cluster/topics/service/guard';
-import { Holdings } from '@aeron/cluster/topics/store/holdings';
-import { Topics } from '@aeron/cluster/topics/store/topics';
-import { Screening } from '@aeron/cluster/typed/service/screening';
+import { Shares } from '@aeron/typed/machine/shares';
+import { Screening } from '@aeron/typed/service/screening';
+import { Guard } from '@aeron/typed/topics/service/guard';
+import { Holdings } from '@aeron/typed/topics/store/holdings';
+import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../support/replace-method.ts';
 import { chooseRightsPlan, RightsRun } from './rights-run.ts';
 import { RESERVE_LENGTH, type RightsPlan } from './rights-script.ts';

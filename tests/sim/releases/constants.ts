@@ -11,10 +11,10 @@ export const ADVICE =
 
 /** The code that runs in entries of the log, or that decides what members compare. */
 const REPLICATED = [
-  /^cluster\/src\/(machine|topics|typed\/(state|service))\//,
-  /^cluster\/src\/service\/(cluster-random|digest-builder)\.ts$/,
+  /^typed\/src\/(machine|topics|state|service)\//,
+  /^cluster\/src\/service\/(cluster-random|cluster-time|digest-builder)\.ts$/,
   /^services\/src\/(definition|wire)\//,
-  /^base\/src\/.*hashes\.ts$/,
+  /^base\/src\/values\/(batch-framing|names|replicated-hashes)\.ts$/,
 ];
 /** Only one member runs each of these, or no member does. */
 const LOCAL =
@@ -27,7 +27,7 @@ function isProse(text: string): boolean {
 
 /** One line for each constant that has a number, and for each row of the tables. A line does not name its file. */
 export function replicatedConstants(root: string): string[] {
-  const paths = ['base', 'services', 'cluster']
+  const paths = readdirSync(join(root, 'packages'))
     .flatMap((name) =>
       readdirSync(join(root, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' }).map(
         (path) => `${name}/src/${path.replaceAll(sep, '/')}`,

@@ -2,12 +2,12 @@
 /** The service of the recorded directories, and what its clients do. Recorded logs run this service, so keep it. */
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { type ClientOf, defineService, table } from '@aeron/cluster/typed';
-import { transportOf } from '@aeron/cluster/typed/open-client';
-import { CALL_NAMES, emptyLossOf, valid } from '@aeron/cluster/typed/service/fixtures/valid-inputs';
-import type { ServiceState } from '@aeron/cluster/typed/state/service-state';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import { Calls, encode, isBuiltInQuery, QUERY, STATUS } from '@aeron/services/internal';
+import { type ClientOf, defineService, table } from '@aeron/typed';
+import { transportOf } from '@aeron/typed/client/open-client';
+import { CALL_NAMES, emptyLossOf, valid } from '@aeron/typed/service/fixtures/valid-inputs';
+import type { ServiceState } from '@aeron/typed/state/service-state';
 import * as v from 'valibot';
 import { follow, range } from '../topics/stage.ts';
 import { BATCH_LENGTH, connect } from './stage.ts';

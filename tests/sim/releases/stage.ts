@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A typed service on simulated members, with the hooks that only our own tests have. */
 import { type SimulatedCluster, type SimulationOptions, simulate } from '@aeron/cluster/testing';
-import { openClient } from '@aeron/cluster/typed/open-client';
-import { serviceOfRules, type TypedServiceOptions } from '@aeron/cluster/typed/service/typed-service';
 import type { Definition, Shape } from '@aeron/services';
+import { openClient } from '@aeron/typed/client/open-client';
+import { serviceOfRules, type TypedServiceOptions } from '@aeron/typed/service/typed-service';
+import { TypedTool } from '@aeron/typed/tool';
 import { runTool } from '../cluster-nodes/operator/machine.ts';
 
 export const BATCH_LENGTH = 4096;
@@ -26,9 +27,9 @@ export function connect<S extends Shape>(cluster: SimulatedCluster, { rules }: D
   });
 }
 
-/** Runs `cluster-tool` on a host. @returns its output. */
+/** Runs `aeron-typed` on a host. @returns its output. */
 export async function tool(cluster: SimulatedCluster, host: string, ...words: string[]): Promise<string> {
-  const { isDone, text } = await runTool(cluster as never, host, words);
+  const { isDone, text } = await runTool(cluster as never, host, words, undefined, undefined, {}, TypedTool);
   if (!isDone) {
     throw new Error(`the tool has failed: words=${words}: ${text}`);
   }

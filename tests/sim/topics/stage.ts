@@ -2,9 +2,9 @@
 /** A simulated topic server of three members. `SEED=2` gives other runs, and `TRACE=1` shows what happens. */
 import type { Authenticator } from '@aeron/client/low-level';
 import type { ClusterConnectOptions } from '@aeron/cluster';
-import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/cluster/testing';
-import type { Definition, ServiceClient } from '@aeron/cluster/typed';
 import { topicService } from '@aeron/topics';
+import type { Definition, ServiceClient } from '@aeron/typed';
+import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/typed/testing';
 
 type S = typeof topicService extends Definition<infer Shape> ? Shape : never;
 

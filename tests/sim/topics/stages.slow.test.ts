@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One cluster in which a topic feeds a command, and that command publishes. See ADR 273 and ADR 274. */
-import { type ServiceSimulation, simulateService } from '@aeron/cluster/testing';
-import { type Definition, defineService, table } from '@aeron/cluster/typed';
+
+import { type Definition, defineService, table } from '@aeron/typed';
+import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 import { as, authenticator, range } from './stage.ts';

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What is checked is what is stored, and who decides the settings of a topic. See ADR 272. */
-import { simulateService } from '@aeron/cluster/testing';
-import { defineService, type Schema } from '@aeron/cluster/typed';
+
 import type { TopicClient, TopicOptions } from '@aeron/topics';
 import { COMMANDS, type ToolCall } from '@aeron/topics/tool/commands';
+import { defineService, type Schema } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { run, texts } from './stage.ts';
 

@@ -4,8 +4,9 @@
  * and 221.
  */
 import type { ClusterClient } from '@aeron/cluster';
-import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
-import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
+import { simulateWork } from '@aeron/cluster/testing';
+import { type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
+import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import {

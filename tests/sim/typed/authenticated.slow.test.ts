@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A typed service among clients that do not trust each other. */
 import type { Authenticator } from '@aeron/client/low-level';
-import { type SimulatedNode, simulateService } from '@aeron/cluster/testing';
+import type { SimulatedNode } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
+import { simulateService } from '@aeron/typed/testing';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import { QUERY } from '../../../packages/services/src/wire/envelope.ts';

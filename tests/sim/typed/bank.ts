@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The service of these tests. Version 2 takes a fee, so an entry that is applied under the wrong version shows. */
-import { type ContextOf, defineService, type ServiceLimits, table } from '@aeron/cluster/typed';
+import { type ContextOf, defineService, type ServiceLimits, table } from '@aeron/typed';
 import * as v from 'valibot';
 
 export const OPENING_BALANCE = 1000n;

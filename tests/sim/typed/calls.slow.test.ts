@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Aeron } from '@aeron/client';
 import type { ClusteredService } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { openClient } from '../../../packages/cluster/src/typed/open-client.ts';
+import { openClient } from '../../../packages/typed/src/client/open-client.ts';
 import { bankV1, bankWith, pay } from './bank.ts';
 
 /** Only ends a test that hangs. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** At a full disk a typed service refuses commands that need space, and serves all else. See ADR 259. */
 import { healthOf } from '@aeron/cluster/launcher/node-health';
-import { type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import type { SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { hasReported } from '../cluster-nodes/counter-service.ts';
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Full tables are a state of the service: growing fails, all else works, and an operator can end it. */
-import { ClusterTool } from '@aeron/cluster';
-import { type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+
+import type { SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
+import { TypedTool } from '@aeron/typed/tool';
 import * as v from 'valibot';
 
 const LIMIT = 100_000;
@@ -53,7 +55,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
 
     const lines: string[] = [];
     const { host } = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
-    const tool = new ClusterTool('/data/cluster', {
+    const tool = new TypedTool('/data/cluster', {
       platform: cluster.world.platform(host.name),
       print: (line) => lines.push(line),
     });

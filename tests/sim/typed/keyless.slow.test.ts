@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A cluster with keys whose ingress is open to clients without one. See ADR 230. */
-import { simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients behind NAT and firewalls, and members behind published ports. See ADR 276. */
 import type { ClusterConnectOptions } from '@aeron/cluster';
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { type ClientOf, defineService } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { type ClientOf, defineService } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { variants } from '../../support/variants.ts';
 import { buildNetwork, FRONT, type NetworkKind, openReplyPorts, type Reach } from '../cluster-nodes/client-networks.ts';

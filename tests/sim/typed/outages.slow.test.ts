@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client over UDP says when something is wrong. `gateway-transport.test.ts` has the same for a thin client. */
-import { simulateService } from '@aeron/cluster/testing';
-import { defineService } from '@aeron/cluster/typed';
-import { openClient } from '../../../packages/cluster/src/typed/open-client.ts';
+
+import { defineService } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
+import { openClient } from '../../../packages/typed/src/client/open-client.ts';
 
 const service = defineService({ version: 1, topics: true });
 

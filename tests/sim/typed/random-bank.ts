@@ -4,8 +4,9 @@
  * checked.
  */
 import { deepStrictEqual, equal, ok } from 'node:assert';
-import { type SimulationReport, simulateService } from '@aeron/cluster/testing';
-import { CallError } from '@aeron/cluster/typed';
+import type { SimulationReport } from '@aeron/cluster/testing';
+import { CallError } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import { bankV1, bankV2, OPENING_BALANCE } from './bank.ts';
 
 const ACCOUNTS = ['a', 'b', 'c', 'd'];

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A client that outlives a restore of its cluster. */
-import { simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a typed service does when one member differs, a call takes too long, or a consumer stays away. */
-import { type ServiceSimulation, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, type Shape, table } from '@aeron/cluster/typed';
+
+import type { SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, type Shape, table } from '@aeron/typed';
+import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import { encode } from '@msgpack/msgpack';
 import * as v from 'valibot';
 

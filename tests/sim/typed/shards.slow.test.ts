@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The sharded bank of the samples on two simulated clusters. Each has its own virtual time, as two sites would. */
-import { type ServiceSimulation, simulateService } from '@aeron/cluster/testing';
+import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
 import { defineShard, relay, type Shard, shardOf } from '../../../samples/src/shards/bank.ts';
 import { variants } from '../../support/variants.ts';
 

@@ -2,16 +2,11 @@
 /** Clients read at a standby. `SEED=2` gives other runs. */
 import type { Authenticator } from '@aeron/client/low-level';
 import { AeronCluster } from '@aeron/cluster/low-level';
-import {
-  type ServiceSimulation,
-  type ServiceSimulationOptions,
-  type SimulatedCluster,
-  type SimulatedNode,
-  simulateService,
-} from '@aeron/cluster/testing';
-import { type Definition, defineService, type ServiceClient, type StandbyClient, table } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { type Definition, defineService, type ServiceClient, type StandbyClient, table } from '@aeron/typed';
+import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
-import { defineService, table } from '@aeron/cluster/typed';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/typed';
+import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import { ANNOUNCE } from '../../../packages/services/src/wire/envelope.ts';

@@ -6,12 +6,12 @@
  */
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { ClusterClient, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
-import { connect, defineService, table } from '@aeron/cluster/typed';
 import { createIdleStrategy, runAgent, threadPlatform } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
+import { connect, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
-import { serviceOfRules } from '../../../packages/cluster/src/typed/service/typed-service.ts';
+import { serviceOfRules } from '../../../packages/typed/src/service/typed-service.ts';
 import type { Ledger } from './ledger-stages.ts';
 import { startMeters } from './meters.ts';
 import { SleepyWorld } from './sleepy-world.ts';

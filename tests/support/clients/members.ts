@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ServeOptions } from '@aeron/cluster/typed';
+import type { ServeOptions } from '@aeron/typed';
 import { Child } from '../child.ts';
 import { until } from '../until.ts';
 import { bundleSuitePrograms } from './bundles.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member of the suite's service. Its argument has the options of `serve` in JSON. It prints its URL. */
-import { serve } from '@aeron/cluster/typed';
+import { serve } from '@aeron/typed';
 import { shop } from './suite.ts';
 
 const options = JSON.parse(process.argv[2] ?? '');

@@ -4,8 +4,8 @@
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { ArchivingMediaDriver } from '@aeron/archive';
-import { connect, defineService, serve } from '@aeron/cluster/typed';
 import { MediaDriver } from '@aeron/driver';
+import { connect, defineService, serve } from '@aeron/typed';
 
 const [launcher, self, directory] = process.argv.slice(2);
 const service = defineService({ version: 1 });

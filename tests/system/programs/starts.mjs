@@ -33,7 +33,7 @@ async function withArchive(method, driver, folder, port) {
 }
 
 async function withMember(folder, port, connectTo) {
-  const typed = await import('@aeron/cluster/typed');
+  const typed = await import('@aeron/typed');
   const anything = { '~standard': { version: 1, vendor: 'none', validate: (value) => ({ value }) } };
   const service = typed.defineService({ version: 1, state: {} }).command('echo', anything, (_, value) => value);
   const self = `127.0.0.1:${port - 1}`; // a member uses the ports above its address

@@ -3,7 +3,7 @@
  * Runs a member in the given folder until it has applied a command, and leaves its files there. Settings come from the
  * environment.
  */
-import { defineService, serve } from '@aeron/cluster/typed';
+import { defineService, serve } from '@aeron/typed';
 
 const [folder, self] = process.argv.slice(2);
 process.umask(0o022);

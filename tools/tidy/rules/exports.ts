@@ -10,16 +10,19 @@ import { readPackages } from '../../bootstrap/packages.cjs';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';
 
 /** Entries that only other packages of this project and tests use. */
-const SISTER_ENTRY_POINTS = new Set(['internal', 'testing']);
+const SISTER_ENTRY_POINTS = /\/(internal|testing)$|^cluster\/(launcher|tool)$/;
 
 const PACKAGES = readPackages(fileURLToPath(new URL('../../..', import.meta.url)));
 const PUBLIC_ENTRY_POINTS = new Set(
   PACKAGES.flatMap(({ name, entryPoints }) =>
     entryPoints
-      .filter((entryPoint) => !SISTER_ENTRY_POINTS.has(entryPoint))
+      .filter((entryPoint) => !SISTER_ENTRY_POINTS.test(`${name}/${entryPoint}`))
       .map((entryPoint) => `packages/${name}/src/${entryPoint}.ts`),
   ),
-).add('packages/cluster/src/testing.ts'); // the test kit is for users
+)
+  // The test kits are for users.
+  .add('packages/cluster/src/testing.ts')
+  .add('packages/typed/src/testing.ts');
 
 /** Exports that may lack users, by path. */
 const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [

@@ -13,6 +13,9 @@ const ENTRY_POINTS = new Set(
   PACKAGES.flatMap(({ folder, entryPoints }) => entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`)),
 );
 
+/** Our additions to Aeron. All other packages are Aeron itself, and must work without them. */
+const UPPER_LAYER = new Set(['services', 'typed', 'topics']);
+
 /**
  * Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included.
  */
@@ -36,17 +39,17 @@ const MAY_TOUCH_SYSTEM = [
   // These files serve HTTP, so they need Node's network modules and a validator for what arrives.
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
-  /^packages\/gateway\/src\/(plan|access|http|listener)\//,
+  /^packages\/typed\/src\/gateway\/(plan|access|http|listener)\//,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/services\/src\/wire\/encoding\.ts$/,
-  /^packages\/cluster\/src\/(typed\/state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
+  /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/(files\/file-pieces|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Node 20 has no WebSocket.
   /^packages\/services\/src\/thin\/web-sockets\.ts$/,
   /^packages\/driver\/src\/tools\/issue-token\.ts$/,
   // Defines services for tests, with their schemas.
-  /^packages\/cluster\/src\/typed\/service\/fixtures\/rights-table\.ts$/,
+  /^packages\/typed\/src\/service\/fixtures\/rights-table\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
@@ -65,14 +68,33 @@ export const imports: Rule = (files) => {
       }
     }
   }
-  return [...findings, ...cycles(importEdges(files))];
+  return [...findings, ...upwardDependencies(PACKAGES), ...cycles(importEdges(files))];
 };
+
+/** A package of Aeron's layer that lists one of our additions would install it, even if no file imports it. */
+export function upwardDependencies(packages: readonly { name: string; imports: readonly string[] }[]): Finding[] {
+  return packages
+    .filter(({ name }) => !UPPER_LAYER.has(name))
+    .flatMap(({ name, imports: dependencies }) =>
+      dependencies
+        .filter((dependency) => UPPER_LAYER.has(dependency))
+        .map((dependency) => ({
+          path: `packages/${name}/package.json`,
+          line: 1,
+          rule: 'imports',
+          message: `${name} is a part of Aeron, and may not depend on one of our additions: @aeron/${dependency}`,
+        })),
+    );
+}
 
 function problemWith(file: SourceFile, owner: string, specifier: string): string | undefined {
   const sister = /^@aeron\/([a-z]+)(?:\/(.+))?$/.exec(specifier);
   if (sister !== null) {
     if (sister[1] === owner) {
       return `a package does not import itself by name: ${specifier}`;
+    }
+    if (UPPER_LAYER.has(sister[1] ?? '') && !UPPER_LAYER.has(owner)) {
+      return `${owner} is a part of Aeron, and may not import one of our additions: ${specifier}`;
     }
     if (file.isTest) {
       return undefined;

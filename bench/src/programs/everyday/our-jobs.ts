@@ -3,7 +3,7 @@
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
-import * as typedCluster from '@aeron/cluster/typed';
+import * as typedCluster from '@aeron/typed';
 import * as v from 'valibot';
 import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
 import { freePort } from '../../contenders/places.ts';

@@ -2,7 +2,6 @@
 /** Defaults that differ when the parts of a node share a process. Whatever the user sets has priority. */
 
 import { archiveSettings } from '@aeron/archive/internal';
-import { fittingTermLength } from '@aeron/codecs/internal';
 import { type Files, refuseNewerFiles, resolveSettings } from '@aeron/core/internal';
 import { directorySettings } from '../config/directory-settings.ts';
 
@@ -23,25 +22,6 @@ export const SNAPSHOT_DEFAULTS = {
 } as const;
 
 export const PROTECTION_DEFAULTS = { 'aeron.archive.protect.recordings': 'true' } as const;
-
-/** Its eighth holds the longest value of a typed call. */
-const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
-/** Longer, because a follower that lags by more than the leader's terms hold must catch up from the archive. */
-const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
-
-/**
- * The term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so those of the
- * reference would take 288 MiB on a leader with one busy client. See ADR 246.
- *
- * @param totalSpace of the file system of the driver's directory, in bytes.
- */
-export function typedTermDefaults(totalSpace: number): NodeSources['properties'] {
-  const maxLength = fittingTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;
-  return {
-    'aeron.term.buffer.length': String(Math.min(TYPED_TERM_LENGTH, maxLength)),
-    'aeron.cluster.log.channel': `aeron:udp?term-length=${Math.min(TYPED_LOG_TERM_LENGTH, maxLength)}`,
-  };
-}
 
 export function withDefaults(sources: NodeSources, defaults: NodeSources['properties']): NodeSources {
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };

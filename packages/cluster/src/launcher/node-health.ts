@@ -20,7 +20,7 @@ import { CLUSTER_ROLES } from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import { CLUSTER_COUNTERS, type ClusterCounterName } from '../status/cluster-counters.ts';
 import { readDiskWarning, readProblems } from '../status/readiness.ts';
-import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../typed/service/observer.ts';
+import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
 

@@ -9,13 +9,15 @@ import {
   printer,
   refuseNewerFiles,
   resolveSettings,
+  type SettingsConfig,
   type SettingsOptions,
+  type SettingsTable,
 } from '@aeron/core/internal';
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { isMirror } from '../points/backup-directory.ts';
-import { COMMANDS } from './commands.ts';
+import { COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
 import { archivePlacesOf } from './stored-history.ts';
@@ -49,35 +51,7 @@ export class ClusterTool {
 
   /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
   constructor(directory: string, options: ClusterToolOptions = {}) {
-    const {
-      print = (line) => console.log(line),
-      printError = (line) => console.error(line),
-      properties = {},
-      credentials = {},
-      signal = new AbortController().signal,
-      platform = nodePlatform(),
-      ...data
-    } = options;
-    const settings = resolveSettings(clusterToolSettings, {
-      options: data,
-      properties,
-      environment: platform.host.environment,
-    });
-    this.#call = {
-      directory: platform.files.canonical(directory),
-      platform,
-      print: printer(settings.isJson, (text) => {
-        for (const line of text.split('\n')) {
-          print(line);
-        }
-      }),
-      // The reference prints a refusal to standard output, where scripts look for it.
-      printRefusal: settings.isJson ? printError : print,
-      properties,
-      settings,
-      credentials,
-      signal,
-    };
+    this.#call = createToolCall(directory, clusterToolSettings, options);
   }
 
   /**
@@ -86,26 +60,8 @@ export class ClusterTool {
    * @returns its exit status: 0 for success, and 1 if it was refused.
    * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
    */
-  async run(command: string, ...args: readonly string[]): Promise<number> {
-    const row = findCommand(COMMANDS, command, args);
-    if (this.#call.settings.isDryRun && !row.options?.includes('isDryRun')) {
-      throw new ConfigurationError(`the command has no dry run: command=${command}`);
-    }
-    const { directory, platform, settings } = this.#call;
-    const archives = archivePlacesOf(platform.files, directory, settings.archiveDirectoryName);
-    for (const path of [directory, `${directory}/points`, ...archives]) {
-      refuseNewerFiles(platform.files, path);
-    }
-    if (
-      !row.takesPoints &&
-      platform.files.kind(`${directory}/points`) !== 'none' &&
-      !isMirror(platform.files, directory)
-    ) {
-      const problem = `the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
-      const advice = `To go back to an earlier state, choose one with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
-      throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
-    }
-    return await row.run(this.#call, args);
+  run(command: string, ...args: readonly string[]): Promise<number> {
+    return runCommand(this.#call, COMMANDS, command, args);
   }
 
   /** Asks the running member about the cluster. @throws AeronError TIMEOUT if it does not answer. */
@@ -126,4 +82,73 @@ export class ClusterTool {
   recordingLog(): readonly RecordingLogEntry[] {
     return readRecordingLog(this.#call.platform.files, this.#call.directory);
   }
+}
+
+/**
+ * Resolves the options of a tool.
+ * @param table has at least the settings of cluster-tool.
+ * @throws ConfigurationError.
+ */
+export function createToolCall<Table extends SettingsTable>(
+  directory: string,
+  table: Table,
+  options: SettingsOptions<Table> & ClusterToolDependencies,
+): ClusterToolCall & { readonly settings: SettingsConfig<Table> } {
+  const {
+    print = (line) => console.log(line),
+    printError = (line) => console.error(line),
+    properties = {},
+    credentials = {},
+    signal = new AbortController().signal,
+    platform = nodePlatform(),
+    ...data
+  } = options;
+  const settings = resolveSettings(table, {
+    options: data as SettingsOptions<Table>,
+    properties,
+    environment: platform.host.environment,
+  }) as SettingsConfig<Table> & ClusterToolCall['settings'];
+  return {
+    directory: platform.files.canonical(directory),
+    platform,
+    print: printer(settings.isJson, (text) => {
+      for (const line of text.split('\n')) {
+        print(line);
+      }
+    }),
+    // The reference prints a refusal to standard output, where scripts look for it.
+    printRefusal: settings.isJson ? printError : print,
+    properties,
+    settings,
+    credentials,
+    signal,
+  };
+}
+
+/** Checks the arguments and the directory, and runs one of the commands. @returns its exit status. */
+export async function runCommand<Call extends ClusterToolCall>(
+  call: Call,
+  commands: Readonly<Record<string, CommandRow<Call>>>,
+  command: string,
+  args: readonly string[],
+): Promise<number> {
+  const row = findCommand(commands, command, args);
+  if (call.settings.isDryRun && !row.options?.includes('isDryRun')) {
+    throw new ConfigurationError(`the command has no dry run: command=${command}`);
+  }
+  const { directory, platform, settings } = call;
+  const archives = archivePlacesOf(platform.files, directory, settings.archiveDirectoryName);
+  for (const path of [directory, `${directory}/points`, ...archives]) {
+    refuseNewerFiles(platform.files, path);
+  }
+  if (
+    !row.takesPoints &&
+    platform.files.kind(`${directory}/points`) !== 'none' &&
+    !isMirror(platform.files, directory)
+  ) {
+    const problem = `the directory is a backup, and the command needs that of a member: command=${command} path=${directory}`;
+    const advice = `To go back to an earlier state, choose one with list-points, and run: cluster-tool ${directory} restore CLUSTER_DIR ARCHIVE_DIR --point ID`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
+  }
+  return await row.run(call, args);
 }

@@ -6,10 +6,8 @@
  */
 
 import { AeronError, type CommandFacts, EXIT_FAILURE, EXIT_SUCCESS } from '@aeron/core/internal';
-import { compare } from './compare.ts';
 import { describe, describeSnapshot, printErrors } from './describe.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
-import { inspect } from './inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers, showMembers } from './members.ts';
@@ -26,18 +24,17 @@ import {
 import { repair } from './repair.ts';
 import { restore } from './restore.ts';
 import { salvage } from './salvage.ts';
-import { holdLevel, setServiceLimit } from './service-commands.ts';
 import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
-import { type ClusterToolCall, fail, type TOOL_OPTIONS } from './tool-call.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
 import { verifyBackup } from './verify-backup.ts';
 
-interface CommandRow extends CommandFacts {
-  readonly options?: readonly (keyof typeof TOOL_OPTIONS)[];
+export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> extends CommandFacts {
+  readonly options?: readonly (keyof Call['settings'] & string)[];
   /** Whether its directory may be one with restore points. */
   readonly takesPoints?: true;
   /** @returns the exit code. */
-  readonly run: (call: ClusterToolCall, args: readonly string[]) => number | Promise<number>;
+  readonly run: (call: Call, args: readonly string[]) => number | Promise<number>;
 }
 
 export const COMMANDS: Readonly<Record<string, CommandRow>> = {
@@ -96,25 +93,6 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     doc: 'Deletes old snapshots, and the log that no member needs.',
     options: ['timeoutNs', 'isDryRun'],
     run: withMark(purge),
-  },
-  'set-limit': {
-    group: 'Operate',
-    usage: '<name> <size-or-default>',
-    doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
-    options: ['timeoutNs'],
-    run: withMark(setServiceLimit),
-  },
-  'hold-level': {
-    group: 'Operate',
-    doc: 'Keeps the engine level from rising, so that an upgrade of these packages can be rolled back.',
-    options: ['timeoutNs'],
-    run: withMark((call) => holdLevel(call, true)),
-  },
-  'release-level': {
-    group: 'Operate',
-    doc: 'Lets the engine level rise. After that, the members cannot go back to a release that lacks it.',
-    options: ['timeoutNs'],
-    run: withMark((call) => holdLevel(call, false)),
   },
   suspend: {
     group: 'Operate',
@@ -231,22 +209,6 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     options: ['timeoutNs'],
     run: toggle({ action: 'REPLICATE_STANDBY_SNAPSHOT', isAwaited: false }),
   },
-  inspect: {
-    group: 'Look inside a typed service',
-    usage: '<service> [calls | tables] [name...]',
-    doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
-    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
-    takesPoints: true,
-    run: inspect,
-  },
-  compare: {
-    group: 'Look inside a typed service',
-    usage: '<new-service> [deployed-service]',
-    doc: 'Replays the history of a typed service with new code, and names the first difference.',
-    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
-    takesPoints: true,
-    run: compare,
-  },
   'recording-log': {
     group: 'See the log and the snapshots',
     doc: 'Prints all leadership terms and snapshots.',
@@ -304,7 +266,8 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
 };
 
-function withMark(run: CommandRow['run']): CommandRow['run'] {
+/** Wraps a command that needs the mark file of a member, which may still be starting. */
+export function withMark(run: CommandRow['run']): CommandRow['run'] {
   return async (call, args) => ((await awaitMark(call)) ? run(call, args) : fail(call, noMarkText(call)));
 }
 

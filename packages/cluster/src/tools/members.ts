@@ -5,7 +5,7 @@ import { EXIT_SUCCESS, NS_PER_MS, readCounters } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
-import { SERVICE_METRIC_TYPE_ID } from '../typed/service/observer.ts';
+import { SERVICE_METRIC_TYPE_ID } from '../status/service-metrics.ts';
 import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 

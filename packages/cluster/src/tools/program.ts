@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The command line of cluster-tool, which aeron-topics offers too. Its commands are in commands.ts. */
-import { AeronError, findCommand, nodePlatform } from '@aeron/core/internal';
-import type { Program } from '@aeron/core/program';
+/** The command line of cluster-tool. Its commands are in commands.ts. */
+import { AeronError, type CommandFacts, findCommand, nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import type { Program, ProgramCall } from '@aeron/core/program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
-import { parentOutput, runInChild } from '../launcher/separate-output.ts';
 import { ClusterTool } from './cluster-tool.ts';
 import { COMMANDS } from './commands.ts';
 import { clusterToolSettings, TOOL_OPTIONS } from './tool-call.ts';
-
-/** They run the user's handlers, which may log to standard output. */
-const REPLAYING_COMMANDS = ['inspect', 'compare'];
 
 export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   name: 'cluster-tool',
@@ -26,28 +22,35 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   examples: [
     'cluster-tool /data/cluster members',
     'cluster-tool /data/cluster snapshot --timeout 120s',
-    'cluster-tool /data/cluster inspect ./service.mjs calls --json',
     'cluster-tool /backups/votes backup a:9003,b:9003,c:9003 --keep-within 14d',
     'cluster-tool /backups/votes restore /data/cluster /data/archive --to 2030-01-31T14:05:00Z',
   ],
   run: async (call) => {
-    const [directory = '', command = '', ...args] = call.arguments;
-    findCommand(COMMANDS, command, args);
-    const { files } = nodePlatform();
-    const path = files.canonical(directory);
-    if (files.kind(path) === 'none' && command !== 'backup') {
-      throw new AeronError('FILE_ACCESS', `there is no such cluster directory: path=${path}`);
-    }
-    const options = {
-      ...call.resolve(),
-      isJson: call.has('--json'),
-      properties: call.sources.properties,
-      signal: call.signal,
-    };
-    const parent = parentOutput();
-    if (parent === undefined && REPLAYING_COMMANDS.includes(command)) {
-      return await runInChild(options.scratchDirectoryName, call.signal);
-    }
-    return await new ClusterTool(directory, { ...options, ...parent }).run(command, ...args);
+    const { directory, command, args, options } = readToolArguments(call, COMMANDS);
+    return await new ClusterTool(directory, options).run(command, ...args);
   },
 };
+
+/**
+ * Reads `<cluster-dir> <command> [arguments...]` and the options.
+ * @throws ConfigurationError; AeronError FILE_ACCESS.
+ */
+export function readToolArguments<Table extends SettingsTable>(
+  call: ProgramCall<Table>,
+  commands: Readonly<Record<string, CommandFacts>>,
+) {
+  const [directory = '', command = '', ...args] = call.arguments;
+  findCommand(commands, command, args);
+  const { files } = nodePlatform();
+  const path = files.canonical(directory);
+  if (files.kind(path) === 'none' && command !== 'backup') {
+    throw new AeronError('FILE_ACCESS', `there is no such cluster directory: path=${path}`);
+  }
+  const options = {
+    ...call.resolve(),
+    isJson: call.has('--json'),
+    properties: call.sources.properties,
+    signal: call.signal,
+  };
+  return { directory, command, args, options };
+}

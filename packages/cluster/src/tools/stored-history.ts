@@ -10,7 +10,6 @@ import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-dir
 import { choosePoint } from '../points/choose-points.ts';
 import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
-import { newestNote, RESULTS_FILE_NAME } from '../typed/service/result-record.ts';
 import { refuseArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
@@ -27,8 +26,8 @@ export interface HistoryStart {
 export class StoredHistory {
   /** Oldest first. There is at least one. */
   readonly starts: readonly HistoryStart[];
-  /** The hash of the results that the member has noted last. A backup has none. */
-  readonly note: ReturnType<typeof newestNote>;
+  /** The cluster directory of the member. Undefined for a directory of restore points. */
+  readonly clusterDirectory: string | undefined;
   readonly #log: StoredRecording;
   /** Infinity for a backup that still grows. It copies only what is committed. */
   readonly #endPosition: number;
@@ -51,11 +50,7 @@ export class StoredHistory {
       const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
     }
-    const notes = `${directory}/${RESULTS_FILE_NAME}`;
-    this.note =
-      files.kind(notes) === 'file'
-        ? newestNote(new DataView(new Uint8Array(files.read(notes)).buffer), notes)
-        : undefined;
+    this.clusterDirectory = directory;
     // The record of a backup names no member.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,

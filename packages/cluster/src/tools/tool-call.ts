@@ -99,6 +99,14 @@ export async function runDiskTask<Result>({ platform, signal }: ClusterToolCall,
   }
 }
 
+/** `NAME` or `@SCOPE/NAME`, without the dot of a file name. */
+const PACKAGE_NAME = /^(@[\w-]+\/)?[\w-]+$/;
+
+/** An argument names a file, or else an installed package such as `@aeron/topics`. */
+export function serviceModuleOf({ platform: { files } }: ClusterToolCall, argument: string): string {
+  return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
+}
+
 /** Fields as the reference prints them: `a=1, b=[2, 3]`. */
 export function fieldsText(fields: object, separator = ', '): string {
   return Object.entries(fields)
@@ -122,11 +130,6 @@ export const clusterToolSettings = settingsTable({
   }),
   archiveDirectoryName: text({
     doc: 'Archive directory of a member, or of the mirror of a ClusterBackup. Unset: the folder archive in the cluster directory, or beside it.',
-  }),
-  fromPosition: integer({
-    min: 0,
-    max: Number.MAX_SAFE_INTEGER,
-    doc: 'Begin after this log position.',
   }),
   to: text({ doc: 'End at this log position. A restore also takes a time, such as 2030-01-31T14:05:00Z.' }),
   pointId: integer({ min: 1, doc: 'The restore point, as list-points names it. Unset: the newest.' }),
@@ -169,7 +172,6 @@ export const TOOL_OPTIONS = {
   catchupEndpoint: '--endpoint <host:port>',
   archiveDirectoryName: '--archive-dir <path>',
   scratchDirectoryName: '--scratch-dir <path>',
-  fromPosition: '--from <position>',
   to: '--to <position|time>',
   pointId: '--point <id>',
   keepLast: '--keep-last <count>',

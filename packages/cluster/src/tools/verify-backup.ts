@@ -14,9 +14,8 @@ import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
 import { scratchDirectoryOf, withOwnArchive } from './own-archive.ts';
 import { progressOf, runPointTask, withBackup } from './point-commands.ts';
-import { serviceModuleOf } from './replayed-service.ts';
 import { type OpenPoint, openPoint } from './restore.ts';
-import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, serviceModuleOf, waitFor } from './tool-call.ts';
 
 export async function verifyBackup(call: ClusterToolCall, serviceModules: readonly string[]): Promise<number> {
   const { pointId } = call.settings;

@@ -120,6 +120,6 @@ export function heapProblem(rules: Rules, heapLength: number): string | undefine
     return undefined;
   }
   const facts = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
-  const advice = `Start it with ${option} and enough memory for that, or lower the limits with cluster-tool CLUSTER_DIR set-limit NAME SIZE`;
+  const advice = `Start it with ${option} and enough memory for that, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
   return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${facts}. ${advice}`;
 }

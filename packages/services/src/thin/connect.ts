@@ -80,7 +80,7 @@ export async function connect(first: Definition | UrlConnectOptions, second?: Ur
 
 function checkOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
-    const advice = 'A client with peers comes from @aeron/topics or @aeron/cluster/typed';
+    const advice = 'A client with peers comes from @aeron/topics or @aeron/typed';
     throw new ConfigurationError(`connect needs the URL of a gateway in its options: url=${options?.url}. ${advice}`);
   }
   for (const [name, value] of Object.entries(options).filter(([, each]) => each !== undefined)) {

@@ -22,7 +22,7 @@ export const POOLS = {
     owner: 'the service',
     limit: 'a quarter of the heap',
     atLimit:
-      'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool CLUSTER_DIR set-limit tableMemoryLength SIZE',
+      'commands that add rows or timers are refused. Delete rows, or raise it with aeron-typed CLUSTER_DIR set-limit tableMemoryLength SIZE',
     needsFreeDisk: false,
   },
   keyMemoryLength: {
@@ -30,7 +30,7 @@ export const POOLS = {
     owner: 'the caller',
     limit: '256 MiB, and at most an eighth of the heap and 1/32 of the disk',
     atLimit:
-      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with cluster-tool CLUSTER_DIR set-limit keyMemoryLength SIZE',
+      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with aeron-typed CLUSTER_DIR set-limit keyMemoryLength SIZE',
     needsFreeDisk: false,
   },
   answerMemoryLength: {
@@ -52,7 +52,7 @@ export const POOLS = {
     owner: 'the caller that has published them',
     limit: 'a third of the disk without its reserve; none for callers without keys or names',
     atLimit:
-      'publishing is refused. Give the topics of its messages a lower maxBytes or maxAge, delete some, or raise it with cluster-tool CLUSTER_DIR set-limit topicDiskLength SIZE',
+      'publishing is refused. Give the topics of its messages a lower maxBytes or maxAge, delete some, or raise it with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE',
     needsFreeDisk: true,
   },
   deadLetterDiskLength: {
@@ -60,7 +60,7 @@ export const POOLS = {
     owner: 'the owner of the consumer',
     limit: 'a quarter of the storage reserve',
     atLimit:
-      'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with cluster-tool CLUSTER_DIR set-limit deadLetterDiskLength SIZE',
+      'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with aeron-typed CLUSTER_DIR set-limit deadLetterDiskLength SIZE',
     needsFreeDisk: false,
   },
   heldMemoryLength: {

@@ -4,10 +4,12 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { clusterToolProgram, optimiseEarly, servedMemberSettings } from '@aeron/cluster/internal';
-import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/cluster/typed';
+import { optimiseEarly } from '@aeron/cluster/launcher';
+import { clusterToolProgram } from '@aeron/cluster/tool';
 import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type Program, type ProgramCall, runProgram } from '@aeron/core/program';
+import { CallError, type TokenSource, type TopicServerCalls } from '@aeron/typed';
+import { servedMemberSettings, typedToolProgram } from '@aeron/typed/internal';
 import { connect, serve } from '../server/topic-server.ts';
 import { BACKUP_COMMANDS } from '../tool/backup-commands.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
@@ -17,6 +19,8 @@ import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '
 
 const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
+/** A global installation and pnpm put only the programs of this package on the path, so it offers these too. */
+const OTHER_PROGRAMS: readonly Program[] = [clusterToolProgram, typedToolProgram];
 
 const ALL: Readonly<
   Record<string, Command & { run(call: Call, name: string, args: string[]): Promise<number | undefined> }>
@@ -29,13 +33,16 @@ const ALL: Readonly<
     onlyLogs: true,
     run: (call) => runServer(call, call.resolve()),
   },
-  [clusterToolProgram.name]: {
-    group: 'Server',
-    usage: '[arguments...]',
-    doc: 'Runs cluster-tool, which some errors name. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.',
-    run: () => Promise.reject(new ConfigurationError('no option may stand before the word cluster-tool')),
-  },
   ...Object.fromEntries([
+    ...OTHER_PROGRAMS.map(({ name }) => [
+      name,
+      {
+        group: 'Server',
+        usage: '[arguments...]',
+        doc: `Runs ${name}, which some errors name. Its CLUSTER_DIR and ARCHIVE_DIR are cluster and archive in --directory.`,
+        run: () => Promise.reject(new ConfigurationError(`no option may stand before the word ${name}`)),
+      },
+    ]),
     ...Object.entries(COMMANDS).map(([name, { options = [], ...row }]) => [
       name,
       { ...row, options: [...options, ...CONNECTION_OPTIONS, 'url', 'tokenFile', 'timeoutMs'], run: runClient },
@@ -76,17 +83,18 @@ const program: Program<typeof toolSettings> = {
   },
 };
 
-// A global installation and pnpm put only the programs of this package on the path.
-if (process.argv[2] === clusterToolProgram.name) {
-  void runProgram(clusterToolProgram, process.argv.slice(3));
-} else {
+const otherProgram = OTHER_PROGRAMS.find(({ name }) => name === process.argv[2]);
+if (otherProgram === undefined) {
   void runProgram(program);
+} else {
+  void runProgram(otherProgram, process.argv.slice(3));
 }
 
 function advise(error: Error): string[] | undefined {
-  if (error.message.includes(`${clusterToolProgram.name} `)) {
+  const named = OTHER_PROGRAMS.find(({ name }) => error.message.includes(`${name} `));
+  if (named !== undefined) {
     return [
-      'If your shell does not find that program, write: aeron-topics cluster-tool',
+      `If your shell does not find that program, write: aeron-topics ${named.name}`,
       'CLUSTER_DIR and ARCHIVE_DIR are the folders cluster and archive in the --directory of a member.',
     ];
   }

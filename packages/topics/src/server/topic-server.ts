@@ -16,7 +16,7 @@ import {
   serve as serveService,
   type TopicServerCalls,
   type UrlConnectOptions,
-} from '@aeron/cluster/typed';
+} from '@aeron/typed';
 
 /** Where `serve` keeps its data, unless it is told otherwise. */
 export const DEFAULT_DIRECTORY = 'aeron-topics-data';
@@ -53,7 +53,7 @@ export interface TopicServerOptions extends Omit<ServeOptions, 'directory'> {
  *
  *     await serve({ self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'] });
  *
- * @throws what `serve` of `@aeron/cluster/typed` throws.
+ * @throws what `serve` of `@aeron/typed` throws.
  */
 export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServerOptions = {}): Promise<TopicServer> {
   return serveService(topicService, { directory, ...options });
@@ -72,7 +72,7 @@ export function connect(options: StandbyConnectOptions): Promise<StandbyTopicCli
  *
  *     await using client = await connect({ peers: ['a:9000', 'b:9000', 'c:9000'] });
  *
- * @throws what `connect` of `@aeron/cluster/typed` throws.
+ * @throws what `connect` of `@aeron/typed` throws.
  */
 export function connect(options?: ConnectOptions): Promise<TopicClient>;
 export function connect(options?: ConnectOptions): Promise<unknown> {

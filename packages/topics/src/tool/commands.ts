@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-topics that are clients of a server. */
 
-import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import {
@@ -12,6 +11,7 @@ import {
   EVERY_CALLER,
   historyIdOf,
 } from '@aeron/services/internal';
+import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
 import {
   callerTable,
@@ -380,7 +380,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   const { topicDiskLength } = (await call.client.status({ signal: call.signal })).diskLimits;
   if (info.maxBytes >= topicDiskLength) {
     const facts = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
-    const advice = 'Lower --max-bytes, or raise the limit with cluster-tool CLUSTER_DIR set-limit topicDiskLength SIZE';
+    const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE';
     call.warn(
       `publishing will stop at the share of a single publisher, before the topic reaches its size: ${facts}. ${advice}`,
     );

@@ -3,8 +3,9 @@
  * Copies the messages of a topic to another server, with their keys, headers and bytes. The last message of each batch
  * gets its place in the source as its id. So the copy itself says how far it is, also among the messages of others.
  */
-import type { Topic } from '@aeron/cluster/typed';
+
 import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/services/internal';
+import type { Topic } from '@aeron/typed';
 import type { TopicClient } from '../server/topic-server.ts';
 
 const MAX_BATCH_COUNT = 1000;

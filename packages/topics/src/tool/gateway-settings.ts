@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `aeron-topics serve` for its gateway. Each also has a variable, for containers. */
-import type { ServeOptions } from '@aeron/cluster/typed';
+
 import { ConfigurationError, integer, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import type { ServeOptions } from '@aeron/typed';
 
 const named = (suffix: string, doc: string) => ({ property: `aeron.topics.gateway${suffix}`, doc });
 

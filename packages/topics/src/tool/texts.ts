@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What aeron-topics reads from its command line, and how it shows topics, consumers and messages. */
+
+import { ConfigurationError, parseDurationNs } from '@aeron/core';
+import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
 import type {
   CallerInfo,
   ConsumerInfo,
@@ -12,9 +15,7 @@ import type {
   TopicInfo,
   TopicRight,
   TopicSettingsOptions,
-} from '@aeron/cluster/typed';
-import { ConfigurationError, parseDurationNs } from '@aeron/core';
-import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
+} from '@aeron/typed';
 import type { ToolSettings } from './tool-settings.ts';
 
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';

@@ -7,6 +7,7 @@ import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
 import { type MemberRecord, readNewestCopy } from '@aeron/cluster/files/member-record';
 import type { FileCopy, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/testing';
+import type { TypedTool } from '@aeron/typed/tool';
 import { PROPERTIES } from '../backup/backup-stage.ts';
 import type { WriteList } from './writes.ts';
 
@@ -29,6 +30,7 @@ export async function runTool(
   killAfterMs = 40_000,
   isMachineDown = (): boolean => false,
   given: ClusterToolOptions = {},
+  Tool: typeof ClusterTool | typeof TypedTool = ClusterTool,
 ): Promise<ToolResult> {
   const platform = cluster.world.platform(host);
   const { scheduler } = platform;
@@ -43,7 +45,7 @@ export async function runTool(
   };
   let status: number | undefined;
   cluster.note(`${host} runs: ${command} ${args.join(' ')}`);
-  void new ClusterTool(directory, options)
+  void new Tool(directory, options)
     .run(command, ...args)
     .catch((error) => lines.push(error.message))
     .then((code) => {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server with topics, events and timers, and the application that uses it. */
-import type { ServiceSimulation, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
-import { CallError, type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
+
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { SimulatedPlatform } from '@aeron/core/testing';
 import type { Topic } from '@aeron/topics';
+import { CallError, type Definition, defineService, type ServiceClient, table } from '@aeron/typed';
+import type { ServiceSimulation } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { Supervisor } from '../swarm/supervisor.ts';
 import { contentOf, Ledger, VALUE_LENGTH, type Write } from './ledger.ts';

@@ -5,8 +5,9 @@
  * ADR 260.
  */
 import { createHash } from 'node:crypto';
-import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
+import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';
+import { simulateService } from '@aeron/typed/testing';
 import { requireCorrect } from '../../../support/topics/checker.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
 import type { SimulatedRun } from '../../scenarios.ts';

@@ -3,14 +3,14 @@
  * A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds.
  */
 
-import { Deliveries } from '@aeron/cluster/topics/store/deliveries';
-import { Topics } from '@aeron/cluster/topics/store/topics';
 import { Calls } from '@aeron/services/session/calls';
 import { Producer } from '@aeron/services/topics/producer';
 import { TopicLink } from '@aeron/services/topics/topic-link';
 import { NO_KEY } from '@aeron/services/wire/records';
 import type { ReadResult } from '@aeron/services/wire/topic-values';
 import type { LeasedMessage } from '@aeron/services/wire/work-values';
+import { Deliveries } from '@aeron/typed/topics/store/deliveries';
+import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../../support/replace-method.ts';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';

@@ -4,9 +4,10 @@
  * ADR 244.
  */
 import { createHash } from 'node:crypto';
-import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
+import { SimulationFailure } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/testing';
 import { type TopicClient, topicService } from '@aeron/topics';
+import { simulateService } from '@aeron/typed/testing';
 import { requireCorrect } from '../../../support/topics/checker.ts';
 import type { History, TopicPlan } from '../../../support/topics/history.ts';
 import type { WorkloadClient } from '../../../support/topics/program.ts';

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The parts of a node, for other packages of this project that start one. Not a stable API. */
+
+export { sessionSettings } from './config/session-settings.ts';
+export type { RunningNode } from './launcher/cluster-node.ts';
+export { type NodeSources, SNAPSHOT_DEFAULTS, withNodeDefaults } from './launcher/node-defaults.ts';
+export { answerNodeProbes } from './launcher/node-health.ts';
+export { nodeSettings } from './launcher/node-settings.ts';
+export { startNodeThread } from './launcher/node-thread.ts';
+export { closeInReverse, type Part, startRestartable } from './launcher/start-parts.ts';
+export { limitHeapGrowth, optimiseEarly } from './launcher/v8-options.ts';
+export { consoleText } from './protocol/console-text.ts';
+export { ClusteredServiceContainer } from './service/service-container.ts';

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The parts of cluster-tool, for other packages of this project that add commands. Not a stable API. */
+
+export { type ListedFile, parseFileList } from './files/service-file-list.ts';
+export { enumNames } from './protocol/enum-names.ts';
+export { ClientSession, type ClientSessionFacts, type SessionEgress } from './service/client-session.ts';
+export { ClusterRandom } from './service/cluster-random.ts';
+export { containerSettings } from './service/container-settings.ts';
+export { importService } from './service/import-service.ts';
+export { createToolCall, runCommand } from './tools/cluster-tool.ts';
+export { COMMANDS, type CommandRow, withMark } from './tools/commands.ts';
+export { withNode } from './tools/live-node.ts';
+export { queryMembers } from './tools/members.ts';
+export { scratchDirectoryOf } from './tools/own-archive.ts';
+export { clusterToolProgram, readToolArguments } from './tools/program.ts';
+export { ReplayedFiles } from './tools/replayed-files.ts';
+export { type HistoryStart, StoredHistory, toPositionOf } from './tools/stored-history.ts';
+export { type ClusterToolCall, clusterToolSettings, fail, fieldsText, serviceModuleOf } from './tools/tool-call.ts';

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Module of the worker thread in which `serve` runs the gateway. Only this thread loads its libraries. */
+import { DriverShutdownError } from '@aeron/client/internal';
+import { ClusterClient } from '@aeron/cluster';
+import { formatIngressEndpoints, memberAt, membersOf, storedMembers } from '@aeron/cluster/internal';
+import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
+import { portableHost } from '@aeron/services/internal';
+import { listen } from '../gateway/listener/listen.ts';
+import { Relay } from '../gateway/relay/relay.ts';
+import type { GatewayData } from '../launcher/gateway-thread.ts';
+import { GatewayUpstream } from '../launcher/gateway-upstream.ts';
+
+void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, onError }) => {
+  preferArenas();
+  const host = portableHost(onError);
+  const relay = new Relay(
+    host,
+    (listener) => new GatewayUpstream(host, listener, (signal) => connectAsMember(data, onError, signal)),
+  );
+  const listener = await listen(data.plan, relay, onError);
+  let onClose = (): void => undefined;
+  const closed = new Promise<void>((resolve) => {
+    onClose = resolve;
+  })
+    .then(() => listener.close())
+    .then(() => relay.close());
+  const close = (): Promise<void> => {
+    onClose();
+    return closed;
+  };
+  return { server: { closed, close, closeNow: () => undefined }, info: listener.url };
+});
+
+/** It uses the media driver of its member, and so has that member's key. */
+function connectAsMember({ sources, encodedCredentials }: GatewayData, onError: ErrorHandler, signal: AbortSignal) {
+  const { properties } = sources;
+  const { memberId, self, peers } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
+  return ClusterClient.connect({
+    aeronDirectoryName: properties['aeron.dir'],
+    properties,
+    clientName: `gateway-${memberId}`,
+    ingressEndpoints: formatIngressEndpoints(membersOf(peers)),
+    egressChannel: `aeron:udp?endpoint=${memberAt(0, self).ingressEndpoint.replace(/\d+$/, '0')}`,
+    credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
+    errorHandler: (error) => {
+      // The member reports by itself why its driver has ended.
+      if (!(error instanceof DriverShutdownError)) {
+        onError(error);
+      }
+    },
+    signal,
+  });
+}
+
+function onChallenge(): never {
+  throw new ConfigurationError("a gateway can't answer a challenge. Let the authenticator accept members without one");
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Puts the client of `@aeron/services` on an Aeron session. */
+
+import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
+import { NS_PER_MS } from '@aeron/core/internal';
+import {
+  type CallTransport,
+  createClient,
+  type Definition,
+  type OutageOptions,
+  OutageReport,
+  type Rules,
+  type ServiceCalls,
+  type Shape,
+  type StandbyCalls,
+} from '@aeron/services/internal';
+
+/** What a client has because it is connected by an Aeron session. */
+export interface SessionHolder {
+  /** The connection, for its events such as `leaderChanged`, and for changes of the members. */
+  readonly cluster: ClusterClient;
+}
+
+/** A client of a typed service. */
+export type ServiceClient<S extends Shape> = ServiceCalls<S> & SessionHolder;
+
+/** A client that reads at a standby. */
+export type StandbyClient<S extends Shape> = StandbyCalls<S> & SessionHolder;
+
+/** The client of a service: `ClientOf<typeof ledger>`. */
+export type ClientOf<Service extends Definition> = ServiceClient<NonNullable<Service['shape']>>;
+
+export interface ClientPlan {
+  readonly open: (options: Pick<ClusterConnectOptions, 'connectTimeoutMs' | 'signal'>) => Promise<ClusterClient>;
+  readonly nowMs: () => number;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  /** The bytes of messages in one request or answer. It must fit the channels. */
+  readonly batchLength: number;
+  /** Without it, the client reports no outages. */
+  readonly outages?: OutageOptions;
+  readonly onClose?: () => Promise<void> | undefined;
+}
+
+/** @returns a `StandbyClient` instead if the session is with a standby. */
+export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan): Promise<ServiceClient<S>> {
+  const { signal, nowMs } = plan;
+  const deadlineMs = nowMs() + plan.timeoutMs;
+  let cluster: ClusterClient | undefined;
+  try {
+    cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
+    const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
+    const transport = transportOf(cluster, plan);
+    cluster.outages = plan.outages && new OutageReport(transport.host, plan.outages);
+    return { ...(await createClient<S>(rules, transport, { signal, timeoutMs })), cluster };
+  } catch (error) {
+    await cluster?.close();
+    await plan.onClose?.();
+    throw error;
+  }
+}
+
+export function transportOf(
+  cluster: ClusterClient,
+  { nowMs, batchLength, onClose }: Pick<ClientPlan, 'nowMs' | 'batchLength' | 'onClose'>,
+): CallTransport {
+  const { errorHandler, platform, settings } = cluster.config;
+  return {
+    host: {
+      nowMs,
+      epochMs: () => platform.clock.epochMs(),
+      randomInt32: () => platform.host.randomInt32(),
+      hostName: platform.host.hostName,
+      pid: platform.host.pid,
+      after(delayMs, run, keepsProcessAlive = false) {
+        const timer = platform.scheduler.after(delayMs, run, keepsProcessAlive);
+        return () => platform.scheduler.cancel(timer);
+      },
+      // The Aeron client is replaced when its media driver has restarted.
+      get turns() {
+        return cluster.aeron.waits.turns;
+      },
+      report: errorHandler,
+    },
+    isStandby: settings.readsStandby,
+    batchLength,
+    maxRequestLength: () => cluster.maxMessageLength,
+    historyId: () => cluster.historyId,
+    useEnvelope: (envelope) => cluster.useEnvelope(envelope),
+    request: cluster.addRequest.bind(cluster),
+    hasItem: cluster.hasItem.bind(cluster),
+    onSessionLost: (listener) => cluster.on('sessionLost', listener),
+    async close() {
+      await cluster.close();
+      await onClose?.();
+    },
+  };
+}

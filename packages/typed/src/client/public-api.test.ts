@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Typed services and topics stand on the public API of the cluster, and on the few names listed here (ADR 249). */
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+const SOURCES = dirname(__dirname);
+/** The gateway, the launchers and the tools are left out: they assemble nodes, and so need more of the cluster. */
+const FOLDERS = ['machine', 'topics', 'state', 'service', 'client'];
+
+const PACKAGES = [
+  '@aeron/base/internal',
+  '@aeron/client',
+  '@aeron/client/low-level',
+  '@aeron/cluster',
+  '@aeron/cluster/client',
+  '@aeron/cluster/low-level',
+  '@aeron/core',
+  '@aeron/core/internal',
+  '@aeron/services/internal',
+  'sorted-btree',
+  'node:zlib',
+  'node:crypto',
+];
+
+const INTERNAL_NAMES = [
+  'membershipOf',
+  'Membership',
+  'directorySettings',
+  'ENTRY_OVERHEAD_LENGTH',
+  'PIECE_HEADER_LENGTH',
+  'SERVICE_METRIC_TYPE_ID',
+  // These convert the time of the cluster's clock.
+  'Moment',
+  'deadlineOf',
+  'nowMsOf',
+  // The consensus module needs these too: for gateways (ADR 281), and to show the builds (ADR 286).
+  'MEMBER_PRINCIPAL',
+  'ENGINE',
+  'Engine',
+  'requireLevel',
+  // The level of the disks reaches only typed services (ADR 259).
+  'DiskLevel',
+  'DISK_OK',
+  'DISK_EXHAUSTED',
+  'DISK_LEVEL_TIMER_IDS',
+];
+
+/** Each name that a file imports from another package, with that package. */
+function importsOf(path: string): { readonly name: string; readonly from: string }[] {
+  const statements = readFileSync(path, 'utf8').matchAll(/^(?:import|export) ([^;=]*?) from '([^.].*)';/gm);
+  return Array.from(statements).flatMap(([, names = '', from = '']) =>
+    Array.from(names.matchAll(/\b(?!type\b)\w+/g), ([name]) => ({ name, from })),
+  );
+}
+
+it('typed services and topics import only public names of the cluster, and the listed ones', () => {
+  const others = FOLDERS.flatMap((folder) =>
+    readdirSync(join(SOURCES, folder), { recursive: true }).map((name) => join(SOURCES, folder, `${name}`)),
+  )
+    .filter((name) => /(?<!\.test)\.ts$/.test(name) && !name.includes('fixtures'))
+    .flatMap(importsOf)
+    .filter(({ from }) => !PACKAGES.includes(from));
+  expect(new Set(others.map(({ from }) => from))).toEqual(new Set(['@aeron/cluster/internal']));
+  expect(new Set(others.map(({ name }) => name))).toEqual(new Set(INTERNAL_NAMES));
+});

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Replicated services in plain TypeScript: typed calls that run exactly once, managed state, events and safe upgrades.
+ * See the guide `cluster.md`.
+ *
+ * @packageDocumentation
+ */
+
+export { type Duration, type OpenOnce, openOnce, type Size } from '@aeron/core';
+export type * from '@aeron/services';
+export { CALL_ERRORS, CallError, defineService, table } from '@aeron/services';
+export type { ClientOf, ServiceClient, SessionHolder, StandbyClient } from './client/open-client.ts';
+export type { GatewayOptions, IdentityProvider } from './gateway/plan/options.ts';
+export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
+export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
+export type { MemberCredentials } from './service/announcer.ts';
+export { createTypedService } from './service/typed-service.ts';

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The media drivers that `connect` launches. Clients with equal keys and settings share one. See ADR 277. */
+import { resolve } from 'node:path';
+import { socketDefaults } from '@aeron/cluster/internal';
+import type { NodeSources } from '@aeron/cluster/launcher';
+import { randomAeronDirectory } from '@aeron/codecs/internal';
+import { type ErrorHandler, nodePlatform } from '@aeron/core/internal';
+import { MediaDriver } from '@aeron/driver';
+import { typedTermDefaults } from './term-defaults.ts';
+
+/** The options of a client that concern its driver. */
+interface DriverWishes {
+  readonly securityKeyFile?: string | undefined;
+  readonly securityPeersFile?: string | undefined;
+  readonly properties?: NodeSources['properties'] | undefined;
+  readonly egressChannel?: string | undefined;
+  readonly errorHandler?: ErrorHandler | undefined;
+}
+
+/** One client's use of a driver. */
+export interface DriverLease {
+  readonly driver: MediaDriver;
+  /** Closes the driver if no other client uses it. Idempotent. */
+  release(): Promise<void>;
+}
+
+interface SharedDriver {
+  readonly launched: Promise<MediaDriver>;
+  readonly users: Set<DriverWishes>;
+}
+
+const drivers = new Map<string, SharedDriver>();
+
+/** @throws what `MediaDriver.launch` throws. */
+export async function leaseDriver(wishes: DriverWishes): Promise<DriverLease> {
+  const user = { ...wishes };
+  const key = keyOf(user);
+  const shared = drivers.get(key) ?? share(key, user);
+  shared.users.add(user);
+  const driver = await shared.launched;
+  const release = async (): Promise<void> => {
+    if (shared.users.size === 1 && shared.users.has(user)) {
+      forget(key, shared);
+      await driver.close(); // the last user stays, and gets the errors of closing
+    } else {
+      shared.users.delete(user);
+    }
+  };
+  return { driver, release };
+}
+
+function keyOf({ securityKeyFile, securityPeersFile, properties = {}, egressChannel, errorHandler }: DriverWishes) {
+  const variables = Object.entries(nodePlatform().host.environment).filter(([name]) => name.startsWith('AERON_'));
+  const settings = [...variables, ...Object.entries(properties)].filter(([, value]) => value !== undefined).sort();
+  const files = [securityKeyFile, securityPeersFile].map((path) => path && resolve(path));
+  return JSON.stringify([files, settings, egressChannel, errorHandler === undefined]);
+}
+
+function share(key: string, wishes: DriverWishes): SharedDriver {
+  const users = new Set<DriverWishes>();
+  const tellAll = (error: Error): void => {
+    for (const handler of new Set(Array.from(users, ({ errorHandler }) => errorHandler))) {
+      handler?.(error);
+    }
+  };
+  const shared = { users, launched: launch({ ...wishes, errorHandler: wishes.errorHandler && tellAll }) };
+  const onEnd = (): void => forget(key, shared);
+  // The users get the error, from `launched` or through their handlers. The next client launches another driver.
+  shared.launched.then(({ closed }) => closed.then(onEnd, onEnd), onEnd);
+  drivers.set(key, shared);
+  return shared;
+}
+
+function forget(key: string, shared: SharedDriver): void {
+  if (drivers.get(key) === shared) {
+    drivers.delete(key);
+  }
+}
+
+/** The members log the keys that they accept. In the output of a client, those lines would only be noise. */
+function printNotice(stream: 'stdout' | 'stderr', text: string): void {
+  if (!text.startsWith('key accepted')) {
+    console[stream === 'stdout' ? 'log' : 'error'](text);
+  }
+}
+
+async function launch(options: DriverWishes): Promise<MediaDriver> {
+  const { securityKeyFile, securityPeersFile, properties = {}, errorHandler, egressChannel } = options;
+  const platform = nodePlatform();
+  const { host, files } = platform;
+  const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
+  // Not the directory that AERON_DIR names: another driver may use that.
+  const aeronDirectoryName = randomAeronDirectory(host);
+  const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
+  return MediaDriver.launch({
+    aeronDirectoryName,
+    notice: printNotice,
+    ...(securityKeyFile !== undefined && { securityKeyFile }),
+    ...(securityPeersFile !== undefined && { securityPeersFile }),
+    properties: {
+      'aeron.dir.delete.on.shutdown': 'true',
+      'aeron.term.buffer.length': termLength,
+      // A connected socket keeps its source address, also after this machine has got another.
+      'aeron.driver.connect': 'false',
+      ...sockets,
+      ...properties,
+    },
+    ...(errorHandler && { errorHandler }),
+  });
+}

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Connects to a typed service in one call. */
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster';
+import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
+import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
+import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
+import type { MediaDriver } from '@aeron/driver';
+import {
+  connect as connectByUrl,
+  type OutageOptions,
+  type ServiceCalls,
+  type UrlConnectOptions,
+} from '@aeron/services';
+import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
+import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
+import { leaseDriver } from './client-drivers.ts';
+
+/** `connect` has defaults of its own for these. The environment and `properties` win over them. */
+const addressSettings = settingsTable({
+  ingressEndpoints: clusterClientSettings.rows.ingressEndpoints,
+  egressChannel: clusterClientSettings.rows.egressChannel,
+  replyEndpoints: clusterClientSettings.rows.replyEndpoints,
+});
+
+/** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
+export interface KeyFileOptions {
+  /** The private key of this process. */
+  readonly securityKeyFile?: string | undefined;
+  /** The public keys that this process trusts. */
+  readonly securityPeersFile?: string | undefined;
+}
+
+/** The options of {@link connect}. It also takes those of a `ClusterClient`. */
+export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
+  OutageOptions &
+  KeyFileOptions & {
+    /**
+     * The addresses of some or all members, as given to `serve`. The client learns the others. If their ports are
+     * published at other addresses, list those of all members. Default:
+     * `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
+     */
+    readonly peers?: readonly string[] | undefined;
+    /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
+    readonly connectTimeoutMs?: Duration | undefined;
+  };
+
+/** The options of {@link connect} for a client that reads at a standby. */
+export type StandbyConnectOptions = Omit<ConnectOptions, 'peers' | 'ingressEndpoints'> & {
+  /** The address of the standby, as given to `serve`. */
+  readonly standby: string;
+};
+
+/**
+ * Connects to a typed service through a gateway, as `connect` of `@aeron/services` does. It needs no media driver.
+ *
+ *     await using client = await connect(ledger, { url: 'https://ledger.example.com', token });
+ */
+export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
+/**
+ * Connects to a standby of a typed service, for queries and events. Each answer tells how old it may be.
+ *
+ *     await using reader = await connect(ledger, { standby: 'd:9000' });
+ *
+ * @throws AeronError CLUSTER_NOT_STANDBY if that member votes; otherwise as without `standby`.
+ */
+export function connect<S extends Shape>(
+  service: Definition<S>,
+  options: StandbyConnectOptions,
+): Promise<StandbyClient<S>>;
+/**
+ * Connects to a typed service. Unless `aeron` or `aeronDirectoryName` is given, it launches a media driver, which all
+ * clients with the same keys and settings share.
+ *
+ *     await using client = await connect(ledger, { peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *
+ * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
+ * begins.
+ */
+export function connect<S extends Shape>(service: Definition<S>, options?: ConnectOptions): Promise<ServiceClient<S>>;
+export function connect(service: Definition, options: ConnectOptions & Partial<UrlConnectOptions> = {}): unknown {
+  const { url, token, ...others } = options;
+  return (url ?? token) === undefined
+    ? connectByUdp(service, others)
+    : connectByUrl(service, options as UrlConnectOptions);
+}
+
+async function connectByUdp(
+  service: Definition,
+  { standby, onConnectionChange, ...options }: ConnectOptions & { readonly standby?: string },
+): Promise<unknown> {
+  const others = options.peers ?? options.ingressEndpoints;
+  if (standby !== undefined && others !== undefined) {
+    throw new ConfigurationError(`a client has either a standby or peers: standby=${standby} peers=${others}`);
+  }
+  const {
+    peers = standby === undefined ? undefined : [standby],
+    connectTimeoutMs = DEFAULT_TIMEOUT_MS,
+    signal,
+    ...rest
+  } = options;
+  const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
+  const { securityKeyFile, securityPeersFile, ...given } = rest;
+  const { aeron, aeronDirectoryName, properties } = given;
+  const { environment } = (given.platform ?? nodePlatform()).host;
+  const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
+  const ownIngress = given.ingressEndpoints ?? (peers === undefined ? set.ingressEndpoints : undefined);
+  const ownEgress = given.egressChannel ?? set.egressChannel;
+  const ingressEndpoints = ownIngress ?? formatIngressEndpoints(membersOf(peers ?? [DEFAULT_ADDRESS]));
+  const replyEndpoints =
+    given.replyEndpoints ??
+    ((ownIngress ?? ownEgress) === undefined ? replyEndpointsOf(peers ?? [DEFAULT_ADDRESS]) : set.replyEndpoints);
+  const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
+  const egressChannel = ownEgress ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
+  const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
+  if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
+    const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
+    throw new ConfigurationError(
+      `this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
+    );
+  }
+  const lease = needsDriver ? await leaseDriver(rest) : undefined;
+  const driver = lease?.driver;
+  const clientOptions = {
+    ...given,
+    ingressEndpoints,
+    egressChannel,
+    replyEndpoints,
+    readsStandby: standby !== undefined,
+    ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
+  };
+  return openClient(service.rules, {
+    open: (attempt) =>
+      ClusterClient.connect({ ...clientOptions, ...attempt }).catch((error) =>
+        Promise.reject(driver === undefined ? error : explainSilence(error, driver, peers ?? endpoints)),
+      ),
+    nowMs: () => performance.now(),
+    timeoutMs,
+    signal,
+    batchLength: BATCH_LENGTH,
+    outages: { onConnectionChange },
+    onClose: () => lease?.release(),
+  });
+}
+
+/** A member is silent towards a client that it does not trust. Only here is it known whether this client has a key. */
+function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly string[]): unknown {
+  if (!isAeronError(error, 'TIMEOUT') || !error.message.includes('step=AWAIT_INGRESS_CONNECTED')) {
+    return error;
+  }
+  const aboutKeys =
+    config.securityKeyFile === undefined
+      ? 'This client has no key, so members with keys ignore it'
+      : `Also check that their peers file lists the key ${config.securityKeyFile}`;
+  const text = `no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
+  return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
+}
+
+/** The address from which this machine reaches the members. A connected socket tells that without sending anything. */
+async function ownAddress(endpoints: readonly string[]): Promise<string> {
+  const results = await Promise.allSettled(endpoints.map(sourceAddress));
+  const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  // The name of a member can stand for the loopback address on its own machine.
+  const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
+  if (address === undefined) {
+    const { reason: cause } = results[0] as PromiseRejectedResult;
+    throw new ConfigurationError(`there is no route to any member: members=${endpoints.join()}: ${cause}`, { cause });
+  }
+  return address;
+}
+
+async function sourceAddress(endpoint: string): Promise<string> {
+  const colon = endpoint.lastIndexOf(':');
+  const addresses = await lookup(endpoint.slice(0, colon).replace(/^\[|\]$/g, ''), { all: true });
+  // The media driver prefers IPv4 too.
+  const { address, family } = addresses.find((each) => each.family === 4) ?? (addresses[0] as (typeof addresses)[0]);
+  const socket = createSocket(family === 4 ? 'udp4' : 'udp6');
+  try {
+    socket.connect(Number(endpoint.slice(colon + 1)), address);
+    await once(socket, 'connect');
+    return family === 4 ? socket.address().address : `[${socket.address().address}]`;
+  } finally {
+    socket.close();
+  }
+}

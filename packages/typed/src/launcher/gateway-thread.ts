@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The gateway of a member runs in a thread of its own. So no handler holds up its clients, and no stranger holds up the
+ * member. See ADR 280.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
+import { AeronError, type ErrorHandler } from '@aeron/core';
+import { nodePlatform, resolveSettings, startServerThread, threadModule } from '@aeron/core/internal';
+import { securitySettings } from '@aeron/driver/internal';
+import { messageOf, type Rules } from '@aeron/services/internal';
+import { serveInputChecks } from '../gateway/plan/input-checks.ts';
+import type { GatewayOptions } from '../gateway/plan/options.ts';
+import { type GatewayPlan, planGateway } from '../gateway/plan/plan.ts';
+
+/** So the member at `localhost:9000` has its gateway at `localhost:9080`. */
+const PORT_OFFSET = 80;
+const RESTART_DELAY_MS = 1000;
+
+/** All that the thread gets. */
+export interface GatewayData {
+  readonly plan: GatewayPlan;
+  readonly sources: NodeSources;
+  /** Those of the member, for a cluster with an authenticator. */
+  readonly encodedCredentials: Uint8Array | undefined;
+}
+
+/** @throws ConfigurationError. */
+export function planMemberGateway(
+  option: true | string | GatewayOptions,
+  { self, sources, rules }: { readonly self: string; readonly sources: NodeSources; readonly rules: Rules },
+): GatewayPlan {
+  const { securityKeyFile, securityPeersFile } = resolveSettings(securitySettings, sources);
+  const authenticatorOf = (given: NodeSources) => resolveSettings(sessionSettings, given).authenticatorSupplier;
+  return planGateway(option, {
+    defaultPort: Number(/\d+$/.exec(self)?.[0]) + PORT_OFFSET,
+    securityKeyFile,
+    securityPeersFile,
+    hasAuthenticator: authenticatorOf(sources) !== authenticatorOf({ properties: {}, environment: {} }),
+    rules,
+  });
+}
+
+/**
+ * A thread that fails is started again, so that no request of a stranger can end the member.
+ *
+ * @throws ConfigurationError if the first thread can't listen.
+ */
+export async function startGateway(
+  data: GatewayData,
+  rules: Rules,
+  onError: ErrorHandler,
+): Promise<Part & { readonly url: string }> {
+  const module = threadModule('gateway-thread', '../bin', import.meta.url);
+  const handlers = { onError, onFailure: () => undefined }; // `closed` rejects with the same error
+  const start = (plan: GatewayPlan) =>
+    startServerThread(nodePlatform(), { name: 'gateway', module, data: { ...data, plan } }, handlers);
+  const endChecks = serveInputChecks(data.plan, rules);
+  const first = await start(data.plan).catch((error) => {
+    endChecks();
+    throw error;
+  });
+  const url = String(first.info);
+  const samePort = { ...data.plan, port: Number(/\d+$/.exec(url)?.[0]), isDefaultPort: false };
+  let onClose = (): void => undefined;
+  const closing = new Promise<'closing'>((resolve) => {
+    onClose = () => resolve('closing');
+  });
+  const supervise = async (): Promise<void> => {
+    for (let starting = Promise.resolve(first); ; starting = start(samePort)) {
+      try {
+        const thread = await starting;
+        await Promise.race([thread.closed, closing]);
+        return await thread.close();
+      } catch (cause) {
+        const text = `the gateway has failed, and starts again unless its member ends: ${messageOf(cause)}`;
+        onError(new AeronError('CLUSTER', text, { cause }));
+      }
+      if ((await Promise.race([closing, sleep(RESTART_DELAY_MS, undefined, { ref: false })])) === 'closing') {
+        return;
+      }
+    }
+  };
+  const closed = supervise().finally(endChecks);
+  const close = (): Promise<void> => {
+    onClose();
+    return closed;
+  };
+  return { url, closed, close };
+}

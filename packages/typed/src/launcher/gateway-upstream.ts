@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Puts the relay of a gateway on an Aeron session. See ADR 281. */
+
+import type { ClusterClient } from '@aeron/cluster';
+import type { AeronCluster } from '@aeron/cluster/low-level';
+import { RelayCode, type RelayEventFields } from '@aeron/codecs/cluster';
+import { AeronError, isAeronError } from '@aeron/core';
+import { type CallErrorCode, messageOf } from '@aeron/services/internal';
+import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/ports.ts';
+
+const RETRY_DELAY_MS = 1000;
+const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';
+const END_CODES: Readonly<Partial<Record<number, CallErrorCode>>> = {
+  [RelayCode.REFUSED]: 'UNAUTHENTICATED',
+  [RelayCode.FULL]: 'LIMIT_REACHED',
+  [RelayCode.CLOSED]: 'SESSION_LOST',
+};
+
+export class GatewayUpstream implements Upstream {
+  readonly #host: RelayHost;
+  readonly #listener: UpstreamListener;
+  readonly #connect: (signal: AbortSignal) => Promise<ClusterClient>;
+  readonly #closed = new AbortController();
+  #connecting: Promise<void>;
+  #client: ClusterClient | undefined;
+  /** The last session of which the listener was told. */
+  #session: AeronCluster | undefined;
+  #cause = 'it is connecting';
+  #hasReported = false;
+  #cancelRetry: (() => void) | undefined;
+
+  constructor(host: RelayHost, listener: UpstreamListener, connect: (signal: AbortSignal) => Promise<ClusterClient>) {
+    this.#host = host;
+    this.#listener = listener;
+    this.#connect = connect;
+    this.#connecting = this.#tryConnect();
+  }
+
+  get obstacle(): string | undefined {
+    const state = this.#session?.state ?? 'CLOSED';
+    if (state === 'CLOSED') {
+      return `the gateway has no session with the cluster: ${this.#cause}`;
+    }
+    return state === 'AWAIT_NEW_LEADER' ? 'the gateway has lost the leader, and waits for a new one' : undefined;
+  }
+
+  get historyId(): string | undefined {
+    return this.#client?.historyId;
+  }
+
+  get maxRequestLength(): number {
+    return this.#client?.maxMessageLength ?? 0;
+  }
+
+  openSession(connectionId: number, caller: string): boolean {
+    return this.#session?.sendRelayRequest(connectionId, caller, true) ?? false;
+  }
+
+  closeSession(connectionId: number): boolean {
+    return this.#session?.sendRelayRequest(connectionId, '', false) ?? false;
+  }
+
+  offer(sessionId: number, message: Uint8Array, isQuery: boolean): boolean {
+    return (this.#session?.offerRelayed(sessionId, message, isQuery) ?? 0) > 0;
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort();
+    this.#cancelRetry?.();
+    await this.#connecting;
+    await this.#client?.close();
+  }
+
+  async #tryConnect(): Promise<void> {
+    try {
+      this.#use(await this.#connect(this.#closed.signal));
+    } catch (error) {
+      if (!this.#closed.signal.aborted) {
+        this.#onFailure(error);
+        this.#cancelRetry = this.#host.after(RETRY_DELAY_MS, () => {
+          this.#connecting = this.#tryConnect();
+        });
+      }
+    }
+  }
+
+  #use(client: ClusterClient): void {
+    this.#client = client;
+    client.on('message', ({ data }) => this.#listener.onAnswer(this.#session?.clusterSessionId ?? -1, data));
+    client.on('sessionLost', ({ message }) => {
+      this.#cause = message;
+    });
+    client.on('connectError', (error) => this.#onFailure(error));
+    client.on('historyChanged', () => undefined); // each client learns of it with its next round
+    client.on('leaderChanged', () => this.#onLeader(client));
+    client.on('sessionRestored', () => this.#onLeader(client));
+    this.#onLeader(client);
+  }
+
+  /** The member reports by itself that it has no leader, so only a refusal is news for its operator. */
+  #onFailure(cause: unknown): void {
+    // Clients get this text. That of a timeout has inner addresses, and advice that does not fit a member.
+    this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : messageOf(cause);
+    if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
+      this.#hasReported = true;
+      const text = `the gateway can't connect to its cluster, and keeps trying: ${this.#cause}`;
+      this.#host.report(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+    }
+  }
+
+  #onLeader({ openSession: session }: ClusterClient): void {
+    if (session === undefined) {
+      return;
+    }
+    const isNewSession = session !== this.#session;
+    this.#session = session;
+    this.#hasReported = false;
+    session.listenAsGateway({
+      onMessage: (sessionId, message) => this.#listener.onAnswer(sessionId, message),
+      onEvent: (event) => this.#onEvent(session, event),
+    });
+    this.#listener.onLeader(session.clusterSessionId, isNewSession);
+  }
+
+  #onEvent(session: AeronCluster, event: RelayEventFields): void {
+    const { leadershipTermId, connectionId, code } = event;
+    // Each leader has its own image, so an event from an earlier leader can arrive late.
+    if (leadershipTermId !== session.leadershipTermId || session.state !== 'CONNECTED') {
+      return;
+    }
+    const detail = Buffer.from(event.detail).toString();
+    const endCode = END_CODES[code];
+    if (code === RelayCode.OPENED) {
+      this.#listener.onOpened(connectionId, event.relayedSessionId);
+    } else if (code === RelayCode.HELD || code === RelayCode.RELEASED) {
+      this.#listener.onHeld(detail, code === RelayCode.HELD);
+    } else if (endCode !== undefined) {
+      this.#listener.onClosed(connectionId, endCode, detail);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the output of a tool apart from that of the user's code. Loggers write to the descriptor 1 directly, also from
+ * threads, and Node can't redirect it. So the tool runs again in a child, whose descriptor 1 is standard error.
+ */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import * as os from 'node:os';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
+
+/** Tells the child that it is one, and where its temporary files belong. */
+const SCRATCH_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
+const OUTPUT_DESCRIPTOR = 3;
+
+/** Runs this program again, with the same arguments. @returns its exit status, or undefined if it was aborted. */
+export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {
+  const root = scratchRoot ?? os.tmpdir();
+  mkdirSync(root, { recursive: true });
+  const scratch = mkdtempSync(join(root, 'aeron-typed-'));
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+    env: { ...process.env, [SCRATCH_VARIABLE]: scratch },
+    stdio: ['inherit', 2, 2, 'pipe'],
+  });
+  // An orderly end could hang: pino tries for ever to flush into a closed pipe.
+  const kill = (): void => void child.kill('SIGKILL');
+  signal.addEventListener('abort', kill);
+  process.once('exit', () => {
+    kill();
+    rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
+  });
+  (child.stdio[OUTPUT_DESCRIPTOR] as Readable).pipe(process.stdout, { end: false });
+  const [status, signalName] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
+  return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
+}
+
+/** In the child of `runInChild`, the options that connect the tool to its parent. Printing waits for the reader. */
+export function parentOutput(): { print(line: string): void; scratchDirectoryName: string } | undefined {
+  const scratchDirectoryName = process.env[SCRATCH_VARIABLE];
+  return scratchDirectoryName === undefined
+    ? undefined
+    : { scratchDirectoryName, print: (line) => writeFileSync(OUTPUT_DESCRIPTOR, `${line}\n`) };
+}

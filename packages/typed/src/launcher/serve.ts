@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member of a typed service inside the application's process. See ADR 124.
+ *
+ *     calling thread: the service, as a guest of the event loop        worker thread: driver, archive, consensus module
+ */
+
+import { createHash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { DriverShutdownError } from '@aeron/client/internal';
+import {
+  DEFAULT_ADDRESS,
+  formatClusterMembers,
+  isAddress,
+  memberAt,
+  membersOf,
+  storedMembers,
+} from '@aeron/cluster/internal';
+import {
+  answerNodeProbes,
+  ClusteredServiceContainer,
+  closeInReverse,
+  consoleText,
+  limitHeapGrowth,
+  type NodeSources,
+  nodeSettings,
+  type Part,
+  type RunningNode,
+  SNAPSHOT_DEFAULTS,
+  startNodeThread,
+  startRestartable,
+  withNodeDefaults,
+} from '@aeron/cluster/launcher';
+import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { nodePlatform, preferArenas, resolveSettings, type SettingsTable } from '@aeron/core/internal';
+import { inspectKeys, securitySettings } from '@aeron/driver/internal';
+import type { Definition, Shape } from '@aeron/services/internal';
+import type { ServiceClient } from '../client/open-client.ts';
+import type { GatewayOptions } from '../gateway/plan/options.ts';
+import type { MemberCredentials } from '../service/announcer.ts';
+import { createTypedService } from '../service/typed-service.ts';
+import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
+import { planMemberGateway, startGateway } from './gateway-thread.ts';
+import { typedTermDefaults } from './term-defaults.ts';
+
+const DEFAULTS = {
+  ...SNAPSHOT_DEFAULTS,
+  'aeron.dir.delete.on.shutdown': 'true',
+  'aeron.security.published.to.clients': 'true',
+} as const;
+
+/** The environment has priority over properties, but must not replace what the options say. */
+const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
+
+/** The settings of a member that `serve` runs, for the help of a program. */
+export function servedMemberSettings(): SettingsTable[] {
+  const planned = [
+    'dir',
+    'archive.dir',
+    'archive.control.channel',
+    'cluster.dir',
+    'cluster.members',
+    'cluster.member.id',
+  ];
+  const options = ['cluster.join', 'cluster.standby'];
+  const defaults = { ...DEFAULTS, ...typedTermDefaults(Number.POSITIVE_INFINITY) };
+  return nodeSettings(
+    defaults,
+    [...planned, ...options].map((name) => `aeron.${name}`),
+  );
+}
+
+/** The options of {@link serve}. */
+export interface ServeOptions extends MemberCredentials, KeyFileOptions {
+  /** Holds log and snapshots, in the folders `cluster` and `archive`. Each member needs its own. */
+  readonly directory: string;
+  /** `host:port` of this member; default `localhost:9000`. It uses that UDP port and the five above it. */
+  readonly self?: string | undefined;
+  /**
+   * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this
+   * member alone. A member with data takes the members from its directory.
+   */
+  readonly peers?: readonly string[] | undefined;
+  /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
+  readonly join?: string | readonly string[] | undefined;
+  /**
+   * Whether a member that joins stays a standby, which does not vote. Otherwise it votes as soon as it has caught up.
+   */
+  readonly standby?: boolean | undefined;
+  /** Settings of driver, archive, consensus module and service, by their property names. */
+  readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
+  /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
+  readonly health?: string | undefined;
+  /**
+   * Serves thin clients and plain HTTP on one TCP port: `true`, `host:port`, or all options. With `true` it listens on
+   * loopback, 80 above the port of `self`. Default: no gateway.
+   */
+  readonly gateway?: boolean | string | GatewayOptions | undefined;
+  /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
+  readonly errorHandler?: ErrorHandler | undefined;
+}
+
+const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
+  directory: true,
+  self: true,
+  peers: true,
+  join: true,
+  standby: true,
+  properties: true,
+  health: true,
+  gateway: true,
+  errorHandler: true,
+  credentialsSupplier: true,
+  securityKeyFile: true,
+  securityPeersFile: true,
+};
+
+/** A member that this process runs. */
+export interface ServedMember<S extends Shape> extends AsyncDisposable {
+  /** For a founder, the index of `self` in `peers`. */
+  readonly memberId: number;
+  /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
+  readonly gatewayUrl: string | undefined;
+  /**
+   * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the
+   * process unless you handle it.
+   */
+  readonly closed: Promise<void>;
+  /** Connects a client through the media driver of this member. */
+  connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
+  /** Ends the member and its clients. A leader first transfers leadership. Idempotent. */
+  close(): Promise<void>;
+}
+
+/**
+ * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
+ * A member that joins first waits for its id.
+ * It sets V8's `--heap-growing-percent` for the process, unless Node was started with that option.
+ *
+ *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
+ *
+ * @throws ConfigurationError; AeronError ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory;
+ * CLUSTER if the cluster refuses to add the member.
+ */
+export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
+  refuseUnknownOptions(options);
+  const { self = DEFAULT_ADDRESS, peers = [self], gateway = false, credentialsSupplier } = options;
+  const { errorHandler = (error) => console.error(consoleText(error)) } = options;
+  const sources = sourcesOf(options, self, peers);
+  const plans = gateway === false ? [] : [planMemberGateway(gateway, { self, sources, rules: service.rules })];
+  let gatewayUrl: string | undefined;
+  let node: RunningNode;
+  limitHeapGrowth();
+  preferArenas();
+  const launch = (): Promise<Part> =>
+    ClusteredServiceContainer.launch({
+      ...withNodeDefaults(sources), // the default limits of the service follow from the storage reserve
+      service: createTypedService(service, { credentialsSupplier }),
+      errorHandler: (error) => {
+        if (!followsFromShutdown(error)) {
+          errorHandler(error);
+        }
+      },
+    });
+  const member = await startRestartable(() => [
+    () => answerNodeProbes(options.health, sources),
+    async () => {
+      node = await startMember(sources, errorHandler, launch);
+      return node;
+    },
+    ...plans.map((plan) => async () => {
+      const encodedCredentials = credentialsSupplier?.encodedCredentials();
+      const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
+      gatewayUrl = started.url;
+      // Its clients move on after a leadership transfer, so that no call waits for both (ADR 288).
+      return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
+    }),
+  ]);
+  const clients = new Set<ServiceClient<S>>();
+  const close = async (): Promise<void> => {
+    await Promise.all(Array.from(clients, (client) => client.close()));
+    await closeInReverse([member]); // `closed` reports its error
+  };
+  const aeronDirectoryName = sources.properties['aeron.dir'];
+  const stored = () => storedMembers(nodePlatform().files, sources.properties['aeron.cluster.dir'] as string);
+  if (stored().peers.length === 1) {
+    checkOwnRole(sources, errorHandler);
+  }
+  return {
+    memberId: stored().memberId,
+    gatewayUrl,
+    // A new promise, so that a rejection counts as unhandled until the caller handles it.
+    closed: member.closed.then(),
+    async connect(more) {
+      const client = await connect(service, { peers: stored().peers, aeronDirectoryName, errorHandler, ...more });
+      for (const each of clients) {
+        if (each.cluster.isClosed) {
+          clients.delete(each);
+        }
+      }
+      clients.add(client);
+      return client;
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** Other members would refuse such a key, and say so. A lone one leads and looks healthy, but no client hears it. */
+function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
+  const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
+  if (role !== 'member') {
+    const text = `calls to this member will time out, because the peers file does not list its key as a member: role=${role}. Start it with the key of a member`;
+    onError(new AeronError('SECURITY', text, { category: 'WARN' }));
+  }
+}
+
+/** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */
+function refuseUnknownOptions(options: ServeOptions): void {
+  const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
+  if (unknown !== undefined) {
+    const known = Object.keys(OPTION_NAMES).join(', ');
+    throw new ConfigurationError(`serve has no such option: option=${unknown}. It has ${known}`);
+  }
+}
+
+function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]): NodeSources {
+  const { directory, join, properties, securityKeyFile, securityPeersFile, standby } = options;
+  const members = membersOf(peers);
+  if (!peers.includes(self)) {
+    throw new ConfigurationError(`peers must list all members, also this one: self=${self} peers=${peers.join()}`);
+  }
+  if (typeof directory !== 'string' || directory === '') {
+    throw new ConfigurationError(`a member needs a directory for its log and snapshots: directory=${directory}`);
+  }
+  const { host, files } = nodePlatform();
+  const root = resolve(directory);
+  // The name is the same after a crash, so that the next start replaces the abandoned shared memory.
+  const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
+  const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
+  return {
+    environment: {
+      ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
+      ...(join !== undefined && { AERON_CLUSTER_JOIN: ingressEndpointsOf([join].flat()) }),
+      ...(standby !== undefined && { AERON_CLUSTER_STANDBY: String(standby) }),
+      ...(securityKeyFile !== undefined && { AERON_SECURITY_KEY_FILE: securityKeyFile }),
+      ...(securityPeersFile !== undefined && { AERON_SECURITY_PEERS_FILE: securityPeersFile }),
+    },
+    properties: {
+      ...DEFAULTS,
+      ...typedTermDefaults(files.totalSpace(aeronDirectoryName)),
+      ...(isAddress(self) && { 'aeron.cluster.reply.endpoint': self }),
+      'aeron.dir': aeronDirectoryName,
+      'aeron.archive.dir': resolve(root, 'archive'),
+      'aeron.cluster.dir': resolve(root, 'cluster'),
+      ...Object.fromEntries(Object.entries(properties ?? {}).filter(([, value]) => value !== undefined)),
+      'aeron.cluster.members': formatClusterMembers(members),
+      'aeron.cluster.member.id': String(peers.indexOf(self)),
+    },
+  };
+}
+
+/** With an empty list, the member would found a cluster of its own. */
+function ingressEndpointsOf(addresses: readonly string[]): string {
+  if (addresses.length === 0) {
+    throw new ConfigurationError('join needs the address of at least one member: join=[]');
+  }
+  return addresses.map((address) => memberAt(0, String(address)).ingressEndpoint).join();
+}
+
+/**
+ * The driver closes only with the member's thread. The service may notice that first, but the thread has the reason.
+ */
+function followsFromShutdown(error: unknown): boolean {
+  return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
+}
+
+/**
+ * A consensus module that restarts for a repair needs a new service. It waits until the old service has closed, or it
+ * could read that service's last messages.
+ */
+async function startMember(
+  sources: NodeSources,
+  onError: ErrorHandler,
+  launch: () => Promise<Part>,
+): Promise<RunningNode> {
+  let services: readonly Part[] = [];
+  let replacing = Promise.resolve();
+  const failures: unknown[] = [];
+  let onFailure: (error: unknown) => void;
+  const failed = new Promise<void>((resolve) => {
+    onFailure = (error) => {
+      failures.push(error);
+      resolve();
+    };
+  });
+  const replaceService = async (): Promise<void> => {
+    await closeInReverse(services);
+    const service = await launch();
+    services = [service];
+    // It also ends cleanly, with its module.
+    service.closed.catch((error) => followsFromShutdown(error) || onFailure(error));
+  };
+  const close = async (parts: readonly Part[]): Promise<void> => {
+    // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a
+    // failure.
+    await closeInReverse(parts);
+    await replacing;
+    await closeInReverse(services);
+    // This error replaces that of the module, which only says that a service has failed.
+    if (failures.length > 0) {
+      throw failures[0];
+    }
+  };
+  const node = await startNodeThread(sources, onError, () => {
+    replacing = replaceService().catch(onFailure);
+    return replacing;
+  }).catch(async (error) => {
+    await close([]);
+    throw error;
+  });
+  if (failures.length > 0) {
+    await close([node]);
+  }
+  const closed = Promise.race([node.closed, failed]).finally(() => close([node]));
+  return { closed, prepareClose: () => node.prepareClose(), close: () => closeInReverse([node]).then(() => closed) };
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Collects what an entry has to say, and says it when the entry has ended. So a failure is reported before any answer,
+ * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be
+ * skipped.
+ */
+
+import type { ClientSession, Cluster } from '@aeron/cluster';
+import { AeronError } from '@aeron/core';
+import { answerFields, encode, failureText, type Outcome, PackedWriter } from '@aeron/services/internal';
+import type { Execution, PackedOutcome } from './budgets.ts';
+
+/** One message to a client. */
+export interface Reply {
+  readonly session: ClientSession;
+  /** The fields of one answer. Without them, the message is the range from `start` to `end` in the writer. */
+  readonly fields: unknown[] | undefined;
+  readonly start: number;
+  end: number;
+  /** The number of answers, if it is a list. */
+  count: number | undefined;
+  hasError: boolean;
+}
+
+export class Replies {
+  readonly #cluster: Cluster;
+  readonly #messages: Reply[] = [];
+  readonly #writer = new PackedWriter();
+  readonly #requests: (() => void)[] = [];
+  /** The first error of the entry that is not a declared one. */
+  #defect: AeronError | undefined;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  answer(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
+    if (outcome !== undefined) {
+      const fields = answerFields(id, outcome);
+      this.#messages.push({ session, fields, start: 0, end: 0, count: undefined, hasError: outcome.code !== null });
+    }
+  }
+
+  answerCommand(session: ClientSession, id: number | null, outcome: PackedOutcome | undefined): void {
+    if (outcome !== undefined) {
+      const start = this.#writer.length;
+      this.#writer.addWithId(id, outcome.bytes);
+      const end = this.#writer.length;
+      this.#messages.push({
+        session,
+        fields: undefined,
+        start,
+        end,
+        count: undefined,
+        hasError: outcome.code !== null,
+      });
+    }
+  }
+
+  /** Begins a message with several answers. Fill it with `addToList`, before any other command is answered. */
+  beginList(session: ClientSession): Reply {
+    const start = this.#writer.beginList();
+    const list = { session, fields: undefined, start, end: start, count: 0, hasError: false };
+    this.#messages.push(list);
+    return list;
+  }
+
+  addToList(list: Reply, id: number | null, { code, bytes }: PackedOutcome): void {
+    this.#writer.addWithId(id, bytes);
+    list.end = this.#writer.length;
+    list.count = (list.count ?? 0) + 1;
+    list.hasError ||= code !== null;
+  }
+
+  /** A request to the consensus module. */
+  request(send: () => void): void {
+    this.#requests.push(send);
+  }
+
+  /** Reports a call whose handler has thrown. */
+  track(execution: Execution, name: string): Execution {
+    if (execution.defect !== undefined) {
+      this.requireSuccess(execution, `the call ${name} has failed`);
+    }
+    return execution;
+  }
+
+  /** Checks the outcome of a handler that may have no caller to receive its errors. */
+  requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
+    if (outcome.code !== null) {
+      const text = `${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
+      this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
+    }
+    return outcome.code === null;
+  }
+
+  flush(): void {
+    if (this.#defect !== undefined) {
+      this.#cluster.reportFailure(this.#defect);
+      this.#defect = undefined;
+    }
+    for (const send of this.#requests.splice(0)) {
+      send();
+    }
+    for (const { session, fields, start, end, count, hasError } of this.#messages.splice(0)) {
+      const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
+      if (hasError) {
+        // The members do not compare the texts of errors. The hash of the results has their codes.
+        this.#cluster.asQuery(() => session.send(message));
+      } else {
+        session.send(message);
+      }
+    }
+    this.#writer.clear();
+  }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the log that this member has the code of the next version or engine level. Only the leader's `cluster.offer`
+ * reaches the log, so each member opens a client session for it. The session stays open until both have begun.
+ */
+import type { CredentialsSupplier } from '@aeron/client/low-level';
+import type { Cluster, ClusterClientConfig } from '@aeron/cluster';
+import { type Membership, membershipOf } from '@aeron/cluster/internal';
+import { AeronCluster, AsyncConnect, resolveClusterClientOptions } from '@aeron/cluster/low-level';
+import { AeronError, isAeronError } from '@aeron/core';
+import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/services/internal';
+import type { ServiceState } from '../state/service-state.ts';
+import type { NextVersion } from './versions.ts';
+
+const RETRY_DELAY_NS = 1e9;
+/** An election can cause this many timeouts. */
+const QUIET_TIMEOUTS = 3;
+
+/** The credentials of a member, for a cluster with an authenticator. */
+export interface MemberCredentials {
+  /** A member connects with them to announce its version. The authenticator must give it the principal `member`. */
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+}
+
+type ResolvedMembership = Membership & { readonly config: ClusterClientConfig };
+
+export class Announcer {
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #credentials: MemberCredentials;
+  #membership: ResolvedMembership | undefined;
+  /** The members from which `#membership` was made. */
+  #greeted: Cluster['greetedMembers'];
+  #connecting: AsyncConnect | undefined;
+  #session: AeronCluster | undefined;
+  /** The announcement that was sent to the current leader. */
+  #sent: NextVersion | undefined;
+  #dueNs = Number.NEGATIVE_INFINITY;
+  #failureCount = 0;
+  #isReported = false;
+
+  constructor(cluster: Cluster, state: ServiceState, credentials: MemberCredentials) {
+    this.#cluster = cluster;
+    this.#state = state;
+    this.#credentials = credentials;
+  }
+
+  /** Whether the log may count this member as ready. The session of an earlier process outlives it for a while. */
+  get isListed(): boolean {
+    const { announcements } = this.#state;
+    return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);
+  }
+
+  /** @returns the work count. */
+  poll(next: NextVersion, nowNs: number): number {
+    try {
+      const greeted = this.#cluster.greetedMembers;
+      if (greeted !== this.#greeted) {
+        this.#greeted = greeted;
+        this.#membership = undefined;
+        this.#dueNs = nowNs;
+        this.close();
+      }
+      if (this.#membership === undefined) {
+        this.#membership = nowNs < this.#dueNs || greeted === undefined ? undefined : this.#resolve();
+        return 0;
+      }
+      return this.#session === undefined
+        ? this.#connect(this.#membership, next, nowNs)
+        : this.#announce(this.#session, this.#membership, next, nowNs);
+    } catch (error) {
+      this.close();
+      this.#dueNs = nowNs + RETRY_DELAY_NS;
+      this.#report(next, error);
+      return 0;
+    }
+  }
+
+  close(): void {
+    if (!this.#cluster.aeron.isClosed) {
+      this.#connecting?.close();
+      this.#session?.close().catch(this.#cluster.context.onError);
+    }
+    this.#connecting = undefined;
+    this.#session = undefined;
+    this.#sent = undefined;
+  }
+
+  /** Reading `cluster.memberId` would weaken the comparison of answers between the members. */
+  #resolve(): ResolvedMembership {
+    const membership = membershipOf(this.#cluster);
+    const { credentialsSupplier } = this.#credentials;
+    return { ...membership, config: resolveClusterClientOptions({ ...membership.clientOptions, credentialsSupplier }) };
+  }
+
+  #connect({ config }: ResolvedMembership, next: NextVersion, nowNs: number): number {
+    if (nowNs < this.#dueNs) {
+      return 0;
+    }
+    const { aeron } = this.#cluster;
+    const step = this.#connecting?.step;
+    this.#connecting ??= new AsyncConnect(aeron, config);
+    this.#connecting.onTimeout = (error) => this.#report(next, error);
+    const opened = this.#connecting.poll();
+    if (opened !== undefined) {
+      const onNewLeader = (): void => {
+        this.#sent = undefined;
+      };
+      this.#session = new AeronCluster(aeron, config, { onMessage: () => undefined, onNewLeader }, opened);
+      this.#connecting = undefined;
+      this.#failureCount = 0;
+    }
+    return step === this.#connecting?.step ? 0 : 1;
+  }
+
+  #announce(session: AeronCluster, membership: ResolvedMembership, next: NextVersion, nowNs: number): number {
+    const { memberId, voterIds, config } = membership;
+    const workCount = session.pollEgress();
+    if (session.isClosed) {
+      this.close();
+    } else if (this.#sent !== next) {
+      const announcement = { ...next, memberId, voterIds };
+      const fields = requestFields({ type: ANNOUNCE, announcement, secret: this.#state.scalars.memberSecret });
+      this.#sent = session.offer(encode(fields)) > 0 ? next : undefined;
+    } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
+      this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
+    }
+    return workCount;
+  }
+
+  #report({ version, engineLevel }: NextVersion, cause: unknown): void {
+    if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
+      this.#isReported = true;
+      const text = `this member can't announce its code, and keeps trying: version=${version} engineLevel=${engineLevel}: ${messageOf(cause)}`;
+      this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+    }
+  }
+}

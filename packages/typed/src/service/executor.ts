@@ -1,0 +1,554 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
+
+import type { Cluster } from '@aeron/cluster';
+import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type Moment, nowMsOf } from '@aeron/cluster/internal';
+import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
+import { isName, mix, mixText } from '@aeron/core/internal';
+import {
+  checkpointText,
+  EVENTS_TOPIC,
+  encode,
+  encodeRecord,
+  endingWith,
+  FrozenCopier,
+  type Handler,
+  type HandlerKind,
+  MAX_DURATION_MS,
+  MAX_KEY_LENGTH,
+  MAX_RECORD_LENGTH,
+  MAX_VALUE_LENGTH,
+  messageOf,
+  NO_HEADERS,
+  type Outcome,
+  type Permission,
+  type Rules,
+  type RulesInForce,
+  type Schema,
+  storedInputOf,
+  validate,
+  withLimitsInForce,
+} from '@aeron/services/internal';
+import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import type { Replies } from '../machine/replies.ts';
+import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
+import type { TableStore } from '../state/tables.ts';
+import { claimServiceTopics, requireRoomToPublish, serviceRecordOf } from '../topics/service/service-topics.ts';
+import type { PermissionQuestion, TopicHost } from '../topics/service/topic-host.ts';
+import { isTopicFull } from '../topics/store/retention.ts';
+import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
+
+/** A migration gives up the thread after this much work, which takes a few milliseconds. */
+const STEP_WORK = 30_000;
+const EFFECTS_PER_STEP = 1000;
+const NO_ACTIONS: Effects['actions'] = [];
+/** A timer that fails is lost, so timers may go beyond the limit by this factor. */
+const TIMER_ALLOWANCE = 1.25;
+const copier = new FrozenCopier('state');
+const inputCopier = new FrozenCopier('handler');
+const resultCopier = new FrozenCopier('result');
+
+export const DISK_FULL_TEXT =
+  'the disks of the cluster are nearly full, so it takes no commands that need space. Delete data, or add space';
+
+/** The effects that a handler has requested. */
+interface Effects {
+  readonly actions: (() => void)[];
+  hasEvents: boolean;
+  /** The topics to which it has published. */
+  topicNames?: Set<string>;
+  timerCount: number;
+  /** What the new timers take in the heap, less what the cancelled ones do. */
+  timerLength: number;
+  cancelledIds?: Set<number>;
+  hash: number;
+}
+
+export interface ExecutorDependencies {
+  readonly cluster: Cluster;
+  readonly state: ServiceState;
+  readonly replies: Replies;
+}
+
+export interface RequestDependencies extends ExecutorDependencies {
+  /** That of the current version. */
+  executor: Executor;
+}
+
+export class Executor implements TopicHost {
+  readonly rules: RulesInForce;
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #replies: Replies;
+  readonly #tables: TableStore;
+  readonly #context: object;
+  readonly #queryContext: object;
+  readonly #callerContext: object;
+  readonly #values: ClusterValues;
+  #caller = '';
+  /** Whether the present call has passed its permission and its schema. */
+  #hasRun = false;
+  /** Most commands have none. */
+  #effects: Effects | undefined;
+
+  /** @param tables those of the state, or the copy on which this version's migration runs. */
+  constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
+    this.rules = withLimitsInForce(rules, state.scalars);
+    this.#cluster = cluster;
+    this.#state = state;
+    this.#replies = replies;
+    this.#tables = tables;
+    const values = { nowMs: () => this.nowMs, random: () => cluster.random() };
+    this.#values = values;
+    const common = { state: tables.view(rules.tables.keys()) };
+    const caller = () => this.#caller;
+    const fail = (code: string, data: unknown) => this.#fail(code, data);
+    this.#callerContext = contextOf(common, { caller });
+    this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
+    const effects = {
+      emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options?.key),
+      publish: (topic: string, value: unknown, options?: object) => this.#publish(topic, value, options),
+      after: (delayMs: Duration) => this.#after(millisecondsOf('delayMs', delayMs)),
+      cancel: (timerId: number) => this.#cancel(timerId),
+    };
+    this.#context = contextOf({ ...common, ...effects, fail }, { caller, nowMs: values.nowMs });
+  }
+
+  get nowMs(): number {
+    return nowMsOf(this.#cluster);
+  }
+
+  get moment(): Moment {
+    return { nowMs: this.nowMs, logPosition: this.#cluster.logPosition };
+  }
+
+  /** Runs a command or a timer. */
+  apply(kind: Exclude<HandlerKind, 'queries'>, name: string, input: unknown, caller = ''): Execution {
+    const handler = this.rules[kind].get(name);
+    if (handler === undefined) {
+      return this.#unknown(kind, name);
+    }
+    const tables = this.#tables;
+    const isCommand = kind === 'commands';
+    this.#effects = undefined;
+    const { heapLength } = tables;
+    tables.begin();
+    let execution: Execution;
+    try {
+      const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
+      execution = success(this.#run(caller, run));
+      if (isCommand) {
+        this.#requireRoomForEvents();
+      }
+      const growthLength = tables.heapLength - heapLength + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
+      if (this.#state.scalars.diskLevel !== DISK_OK) {
+        this.#requireNoDisk(growthLength);
+      }
+      const topicNames = (this.#effects as Effects | undefined)?.topicNames;
+      if (topicNames !== undefined) {
+        requireRoomToPublish(this.#state.topics, topicNames, caller, this.rules);
+      }
+      if (growthLength > 0) {
+        this.#requireRoomForRows(isCommand ? 1 : TIMER_ALLOWANCE);
+      }
+    } catch (thrown) {
+      tables.rollBack();
+      return { ...this.#failed(thrown), hasRun: this.#hasRun };
+    }
+    this.#addToResultHash(resultCopier.hash);
+    tables.commit();
+    for (const act of (this.#effects as Effects | undefined)?.actions ?? NO_ACTIONS) {
+      act();
+    }
+    return execution;
+  }
+
+  /**
+   * Runs the migration and builds the new indexes, in steps. If it succeeds, the state gets the tables of this version.
+   */
+  *migrate(): Generator<void, Execution> {
+    const { rules } = this;
+    const state = this.#state;
+    const tables = this.#tables;
+    const context = { ...this.#context, previous: state.tables.view(rules.tables.keys()) };
+    try {
+      tables.declare(rules.tables);
+      const steps = this.#step(() => rules.migrate?.(context as never));
+      if (isPromise(steps)) {
+        success(steps); // it throws, and says why
+      }
+      while (isGenerator(steps) && this.#step(() => this.#advance(steps))) {
+        yield;
+      }
+      yield* tables.buildIndexes(rules.tables);
+    } catch (thrown) {
+      return this.#failed(thrown);
+    }
+    this.#addToResultHash(0);
+    state.tables = tables;
+    claimServiceTopics(state.topics, this); // the migration may have published
+    for (const [index, act] of this.#effects?.actions.entries() ?? []) {
+      act();
+      if ((index + 1) % EFFECTS_PER_STEP === 0) {
+        yield this.#replies.flush();
+      }
+    }
+    return success(undefined);
+  }
+
+  /** Only one member runs it, so it may use the clock. */
+  query(name: string, input: unknown, caller: string): Execution {
+    const handler = this.rules.queries.get(name);
+    if (handler === undefined) {
+      return this.#unknown('queries', name);
+    }
+    try {
+      return this.#run(caller, () => success(this.#call(handler, this.#queryContext, input, name)), false);
+    } catch (thrown) {
+      return { ...executionOf(thrown), hasRun: this.#hasRun };
+    }
+  }
+
+  /** Runs the permission and the schema of a command, on the leader alone. */
+  check(name: string, input: unknown, caller: string): Outcome {
+    const handler = this.rules.commands.get(name);
+    if (handler === undefined) {
+      return this.#unknown('commands', name).outcome;
+    }
+    return this.#runCheck(caller, () => this.#permittedInput(handler, input, name));
+  }
+
+  /** Tries a command on the leader alone, and undoes it. @returns whether it frees space, and stores no message. */
+  shrinks(name: string, input: unknown, caller: string): boolean {
+    const handler = this.rules.commands.get(name);
+    const tables = this.#tables;
+    const { heapLength } = tables;
+    this.#effects = undefined;
+    tables.begin();
+    try {
+      const { code } = this.#runCheck(
+        caller,
+        () => handler && success(this.#call(handler, this.#context, input, name)),
+      );
+      const { timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
+      return code === null && !this.#hasMessages && tables.heapLength + timerLength < heapLength;
+    } finally {
+      tables.rollBack();
+    }
+  }
+
+  /** Runs the permission `*`, on the leader alone. */
+  checkCaller(caller: string): Outcome {
+    const name = '*';
+    return this.#runCheck(caller, () => this.#requirePermission(name, this.rules.permissions.get(name), undefined));
+  }
+
+  #runCheck(caller: string, check: () => unknown): Outcome {
+    try {
+      this.#run(caller, check, false);
+      return { code: null, result: undefined };
+    } catch (thrown) {
+      return executionOf(thrown).outcome;
+    }
+  }
+
+  runBuiltIn(isInLog: boolean, run: () => Execution): Execution {
+    try {
+      return run();
+    } catch (thrown) {
+      return isInLog ? this.#failed(thrown) : executionOf(thrown);
+    }
+  }
+
+  allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean {
+    const { name, value, fallback } = question;
+    const { permissions } = this.rules;
+    const own = permissions.get(name);
+    // `*` can only narrow what is allowed without it, and never locks out an operator.
+    const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
+    if (permission === undefined) {
+      return fallback;
+    }
+    return this.#run(
+      caller,
+      () => this.#ask(permission, own && inputCopier.copy(value, name, MAX_VALUE_LENGTH)),
+      isInLog,
+    );
+  }
+
+  #ask(permission: Permission, value: unknown): boolean {
+    return permission(this.#callerContext as never, value as never) === true;
+  }
+
+  /** @throws Rejection FORBIDDEN. */
+  #requirePermission(name: string, permission: Permission | undefined, value: unknown): void {
+    if (permission !== undefined && !this.#ask(permission, value)) {
+      reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
+    }
+  }
+
+  #run<Result>(caller: string, run: () => Result, isInLog = true): Result {
+    const { work } = this.#state;
+    this.#caller = caller;
+    work.begin(this.rules.limits.maxWork);
+    try {
+      const result = isInLog ? runDeterministically(this.#values, run) : run();
+      work.spend(0);
+      return result;
+    } finally {
+      work.end();
+    }
+  }
+
+  #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
+    const { run } = handler;
+    this.#hasRun = false;
+    const valid =
+      permissionName === undefined
+        ? validInputOf(handler, input)
+        : this.#permittedInput(handler, input, permissionName);
+    this.#hasRun = true;
+    return run(context as never, valid as never);
+  }
+
+  /** A call's own permission gets the valid input. `*` gets none, so a caller that it refuses causes no validation. */
+  #permittedInput(handler: Handler, input: unknown, name: string): unknown {
+    const { permissions } = this.rules;
+    const own = permissions.get(name);
+    if (own === undefined) {
+      this.#requirePermission(name, permissions.get('*'), undefined);
+      return validInputOf(handler, input);
+    }
+    const valid = validInputOf(handler, input);
+    this.#requirePermission(name, own, valid);
+    return valid;
+  }
+
+  /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
+  #step<Result>(run: () => Result): Result {
+    const tables = this.#tables;
+    const { hash } = tables;
+    tables.begin();
+    tables.hash = hash;
+    const result = this.#run('', run);
+    tables.commit();
+    if (tables.heapLength + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapLength) {
+      this.#requireRoomForRows(1);
+    }
+    return result;
+  }
+
+  /** @returns false when the migration has ended. */
+  #advance(steps: Iterator<unknown>): boolean {
+    const { work } = this.#state;
+    for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
+      if (steps.next().done) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  get #hasMessages(): boolean {
+    return this.#effects?.hasEvents === true || this.#effects?.topicNames !== undefined;
+  }
+
+  /** Rows have their own limit, and a timer that sets itself again adds only to the log. So they go on for longer. */
+  #requireNoDisk(growthLength: number): void {
+    if (this.#hasMessages || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
+      throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
+    }
+  }
+
+  #requireRoomForEvents(): void {
+    const { topics } = this.#state;
+    const { limits } = this.rules;
+    if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
+      const problem = 'there is no room for events, because a consumer is behind';
+      throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskLength=${limits.eventDiskLength}`));
+    }
+  }
+
+  #requireRoomForRows(allowance: number): void {
+    const limit = this.rules.limits.tableMemoryLength;
+    const needed = this.#tables.heapLength + this.#state.timers.heapLength + (this.#effects?.timerLength ?? 0);
+    if (needed > allowance * limit) {
+      const advice =
+        'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryLength SIZE';
+      throw new Rejection(
+        refusal('LIMIT_REACHED', `the tables are full: neededLength=${needed} tableMemoryLength=${limit}. ${advice}`),
+      );
+    }
+  }
+
+  #addToResultHash(resultHash: number): void {
+    const { scalars } = this.#state;
+    scalars.resultHash = mix(mix(scalars.resultHash, resultHash), this.#tables.hash);
+    if (this.#effects !== undefined) {
+      scalars.resultHash = mix(scalars.resultHash, this.#effects.hash);
+    }
+  }
+
+  #failed(thrown: unknown): Execution {
+    const { scalars } = this.#state;
+    scalars.resultHash = mix(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
+    return executionOf(thrown);
+  }
+
+  #effectsOf(operation: string): Effects {
+    this.#tables.requireOpen(operation);
+    this.#state.work.spend(WRITE_WORK);
+    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, timerLength: 0, hash: 0 };
+    return this.#effects;
+  }
+
+  #emit(name: string, data: unknown, key: string | undefined): void {
+    const effects = this.#effectsOf('emit');
+    const { topics, work } = this.#state;
+    const value = encode(eventOf(name, checked(this.rules.events, 'event', name, data)));
+    if (key !== undefined && !(isName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
+      );
+    }
+    const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
+    if (record.length > MAX_RECORD_LENGTH) {
+      const facts = `name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the event is too long: ${facts}`);
+    }
+    work.spend(workOfBytes(record.length));
+    effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.moment));
+    effects.hasEvents = true;
+    effects.hash = mix(mixText(effects.hash, name), copier.hash);
+  }
+
+  /** The message counts for the share of the caller. Its bytes reach the hash of the results when it is appended. */
+  #publish(topic: string, value: unknown, options: object | undefined): void {
+    const effects = this.#effectsOf('publish');
+    const { topics, work } = this.#state;
+    const record = serviceRecordOf(this.rules, topic, value, options);
+    const publisher = this.#caller;
+    work.spend(workOfBytes(record.length));
+    effects.actions.push(() => topics.append(topics.get(topic), record, 1, this.moment, publisher));
+    effects.topicNames = (effects.topicNames ?? new Set<string>()).add(topic);
+  }
+
+  #fail(code: string, data: unknown): never {
+    const frozen = checked(this.rules.errors, 'error', code, data);
+    const outcome = { code, message: '', data: frozen }; // it is stored, so `failureText` adds the text at the edge
+    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
+  }
+
+  #after(delayMs: number): object {
+    if (!(typeof delayMs === 'number' && delayMs >= 0 && delayMs <= MAX_DURATION_MS)) {
+      throw new AeronError('INVALID_ARGUMENT', `a delay must be from 0 to 100 years: delayMs=${delayMs}`);
+    }
+    const cluster = this.#cluster;
+    const { scalars, timers } = this.#state;
+    const schedule = (name: string, schema: Schema, input: unknown): number => {
+      const effects = this.#effectsOf('scheduling a timer');
+      const what = `input of the timer ${name}`;
+      const timer = endingWith([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
+      this.#state.work.spend(workOfBytes(copier.length));
+      effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
+      const heapLength = TIMER_LENGTH + copier.heapLength;
+      effects.timerLength += heapLength;
+      const timerId = scalars.lastTimerId + ++effects.timerCount;
+      const deadline = deadlineOf(cluster, this.nowMs + Math.ceil(delayMs));
+      effects.actions.push(() => {
+        scalars.lastTimerId = timerId;
+        timers.set(timerId, timer, heapLength);
+        this.#replies.request(() => cluster.scheduleTimer(timerId, deadline));
+      });
+      return timerId;
+    };
+    return Object.fromEntries(
+      Array.from(this.rules.timers, ([name, { schema }]) => [name, (input: unknown) => schedule(name, schema, input)]),
+    );
+  }
+
+  #cancel(timerId: number): void {
+    const effects = this.#effectsOf('cancel');
+    if (!Number.isSafeInteger(timerId)) {
+      throw new AeronError('INVALID_ARGUMENT', `expected the id of a timer: timerId=${timerId}`);
+    }
+    effects.cancelledIds ??= new Set();
+    if (!effects.cancelledIds.has(timerId)) {
+      effects.cancelledIds.add(timerId);
+      effects.timerLength -= this.#state.timers.find(timerId)?.heapLength ?? 0;
+    }
+    const cancel = (): void => this.#cluster.cancelTimer(timerId);
+    const { postponedTimers, timers } = this.#state;
+    effects.actions.push(
+      () => timers.delete(timerId) && !postponedTimers.delete(timerId) && this.#replies.request(cancel),
+    );
+    effects.hash = mix(effects.hash, timerId);
+  }
+
+  #unknown(kind: HandlerKind, name: string): Execution {
+    return refusal('UNKNOWN_CALL', `the name is not among the ${kind}: name=${name} version=${this.rules.version}`);
+  }
+}
+
+/** @throws Rejection INVALID_INPUT. */
+function validInputOf({ schema }: Handler, input: unknown): unknown {
+  try {
+    // The copy also detaches bytes from the log.
+    return validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
+  } catch (error) {
+    return reject('INVALID_INPUT', messageOf(error));
+  }
+}
+
+/** Empty until the first version has begun. */
+export function checkpointOf({ topics }: ServiceState): string {
+  const log = topics.all.get(EVENTS_TOPIC)?.log;
+  return log === undefined ? '' : checkpointText(log.end);
+}
+
+/** MessagePack has no undefined. */
+function eventOf(name: string, data: unknown): object {
+  return data === undefined ? { name } : { name, data };
+}
+
+/** All calls share a context, so what changes between them is read by getters. */
+function contextOf(fields: object, getters: Record<string, () => unknown>): object {
+  const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
+  return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
+}
+
+function isGenerator(value: unknown): value is Iterator<unknown> {
+  return (value as Generator | undefined)?.[Symbol.toStringTag as never] === 'Generator';
+}
+
+function isPromise(value: unknown): value is Promise<unknown> {
+  return typeof (value as Promise<unknown> | undefined)?.then === 'function';
+}
+
+/** Leaves the hash of the result in its copier. Encode the result before another handler runs. */
+function success(result: unknown): Execution {
+  if (isPromise(result)) {
+    result.then(undefined, () => undefined); // copying it fails, and says why
+  }
+  const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
+  return { outcome: { code: null, result: plain }, length: resultCopier.length, hasRun: true };
+}
+
+function executionOf(thrown: unknown): Execution {
+  if (thrown instanceof AgentTerminationError) {
+    throw thrown;
+  }
+  return thrown instanceof Rejection
+    ? thrown.result
+    : { ...refusal('HANDLER_FAILED', messageOf(thrown)), defect: { thrown } };
+}
+
+/** The data of an event or an error. Leaves its length and hash in the copier. */
+function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
+  const schema = schemas.get(name);
+  if (schema === undefined) {
+    throw new AeronError('INVALID_ARGUMENT', `the service declares no such ${kind}: name=${name}`);
+  }
+  return copier.copy(validate(schema, data, kind), kind, MAX_VALUE_LENGTH);
+}

@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What one member shows of its service: metrics, warnings and spans. None of it is replicated. See ADR 202. */
+import type { Counter } from '@aeron/client';
+import type { Cluster } from '@aeron/cluster';
+import { SERVICE_METRIC_TYPE_ID } from '@aeron/cluster/internal';
+import { AeronError, AgentTerminationError } from '@aeron/core';
+import {
+  currentTracer,
+  hasContext,
+  heapProblem,
+  isBuiltInCommand,
+  type Outcome,
+  POOL_NAMES,
+  type Pool,
+  parentOf,
+  type Rules,
+  SPAN,
+} from '@aeron/services/internal';
+import type { Execution } from '../machine/budgets.ts';
+import { type Usage, usageText } from '../machine/shares.ts';
+import type { ServiceState } from '../state/service-state.ts';
+import { shownConsumers, shownTopics } from '../topics/service/topic-usage.ts';
+import { timedInfoOf } from '../topics/store/consumer-waits.ts';
+import type { Call, Requests } from './requests.ts';
+
+const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
+/** A lag in seconds grows while nothing happens. */
+const LAG_INTERVAL_MS = 1000;
+const INTERVAL_MS = 250;
+const COUNTER_BATCH_COUNT = 32;
+/** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
+const WARNING_SHARE = 0.8;
+const RELIEF_SHARE = 0.5;
+const HEAP_WARNING = 'heap';
+
+type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
+
+export class Observer {
+  readonly #cluster: Cluster;
+  readonly #state: ServiceState;
+  readonly #requests: Requests;
+  readonly #tallies = new Map<string, Tally>();
+  readonly #warned = new Set<string>();
+  /** Undefined stands for a counter that the driver has refused. */
+  readonly #counters = new Map<string, Counter | undefined>();
+  #topicQueryCount = 0;
+  /** As last seen. It is 0 until the first version has begun. */
+  #engineLevel = 0;
+  #isMatching = false;
+  #timer: unknown;
+  #lagTimer: unknown;
+  readonly #onLagTimer = (): void => {
+    this.#lagTimer = undefined;
+    this.onChange();
+  };
+  /** The rules whose limits were last compared with this member's heap. */
+  #checkedRules: Rules | undefined;
+
+  constructor(cluster: Cluster, state: ServiceState, requests: Requests) {
+    this.#cluster = cluster;
+    this.#state = state;
+    this.#requests = requests;
+    this.onChange();
+  }
+
+  run(call: Call, execute: () => Execution): Execution {
+    const { clock } = this.#cluster.aeron.platform;
+    // Clients choose names, and must not be able to add counters.
+    const name =
+      this.#requests.rules[call.kind].has(call.name) || (call.kind === 'commands' && isBuiltInCommand(call.name))
+        ? call.name
+        : '?';
+    const startNs = clock.nanoTime();
+    const execution = this.#trace(name, call, execute);
+    const durationNs = clock.nanoTime() - startNs;
+    let tally = this.#tallies.get(name);
+    if (tally === undefined) {
+      tally = { sumNs: 0, buckets: BUCKET_ENDS_S.map(() => 0), errors: new Map() };
+      this.#tallies.set(name, tally);
+    }
+    tally.sumNs += durationNs;
+    let bucket = 0;
+    while (durationNs > (BUCKET_ENDS_S[bucket] as number) * 1e9) {
+      bucket++;
+    }
+    (tally.buckets[bucket] as number)++;
+    const { code } = execution.outcome;
+    if (execution.hasRun) {
+      this.#cluster.noteCall(name, durationNs);
+    }
+    if (code !== null) {
+      tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
+    }
+    this.onChange();
+    return execution;
+  }
+
+  /** Admission takes a call for a costly one until it has a price. Junk is cheap, and must not lower that. */
+  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined {
+    const { clock } = this.#cluster.aeron.platform;
+    const startNs = clock.nanoTime();
+    const outcome = answer();
+    this.#topicQueryCount++;
+    if (outcome === undefined || outcome.code === null) {
+      this.#cluster.noteCall(name, clock.nanoTime() - startNs);
+    }
+    this.onChange();
+    return outcome;
+  }
+
+  /** The counters follow soon. An idle service has no timer. */
+  onChange(): void {
+    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
+  }
+
+  close(): void {
+    this.#cluster.aeron.platform.scheduler.cancel(this.#timer);
+    this.#cluster.aeron.platform.scheduler.cancel(this.#lagTimer);
+  }
+
+  /** All members run each command, and again at a restart. Only the leader's run is recorded. */
+  #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
+    const tracer = currentTracer();
+    if (tracer === undefined || !hasContext()) {
+      return execute();
+    }
+    const { logPosition } = this.#cluster;
+    let isLeader = false;
+    // Reading `cluster.role` would weaken the comparison of answers between the members.
+    this.#cluster.asQuery(() => (isLeader = true));
+    const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
+    return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
+      const execution = execute();
+      if (execution.outcome.code !== null) {
+        span.setStatus({ code: SPAN.error, message: execution.outcome.code });
+      }
+      span.end();
+      return execution;
+    });
+  }
+
+  #publish(): void {
+    this.#timer = undefined;
+    this.#checkHeap();
+    this.#reportLevel();
+    let samples: Map<string, number>;
+    try {
+      samples = new Map(this.#samples());
+    } catch (error) {
+      // A lag is read from a file. If that is damaged, the container knows it, and restarts the member.
+      if (!(error instanceof AgentTerminationError)) {
+        this.#onFailure(error as Error);
+      }
+      return;
+    }
+    for (const [label, value] of samples) {
+      this.#set(label, value);
+    }
+    if (this.#isMatching) {
+      this.onChange();
+    } else {
+      this.#isMatching = true;
+      void this.#matchCounters(samples)
+        .catch((error) => this.#onFailure(error))
+        .finally(() => (this.#isMatching = false));
+    }
+  }
+
+  /**
+   * Adds and closes counters, so that each sample has one. Callers decide which samples there are. So it waits for the
+   * driver after each batch, or the commands of a snapshot could time out behind those of the counters.
+   */
+  async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
+    const { aeron } = this.#cluster;
+    const stale = [...this.#counters].filter(([label]) => !samples.has(label));
+    const missing = [...samples].filter(([label]) => !this.#counters.has(label));
+    while (stale.length + missing.length > 0) {
+      for (const [label, counter] of stale.splice(0, COUNTER_BATCH_COUNT)) {
+        this.#counters.delete(label);
+        counter?.close();
+      }
+      const added = missing.splice(0, COUNTER_BATCH_COUNT).map(async ([label, value]) => {
+        const counter = aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label });
+        this.#counters.set(label, await counter.catch((error) => this.#onFailure(error)));
+        this.#set(label, value);
+      });
+      await Promise.all(added);
+    }
+  }
+
+  #set(label: string, value: number): void {
+    const counter = this.#counters.get(label);
+    if (counter?.isClosed === false) {
+      counter.set(Math.round(value));
+    }
+  }
+
+  #onFailure(error: Error): undefined {
+    if (!this.#cluster.aeron.isClosed) {
+      this.#cluster.context.onError(error);
+    }
+  }
+
+  #reportLevel(): void {
+    const { engineLevel } = this.#state.scalars;
+    if (this.#engineLevel !== 0 && engineLevel > this.#engineLevel) {
+      const text = `the engine level has risen, so releases that lack it no longer start: engineLevel=${engineLevel}`;
+      this.#cluster.context.notice(text);
+    }
+    this.#engineLevel = engineLevel;
+  }
+
+  #checkHeap(): void {
+    const { aeron, context } = this.#cluster;
+    const rules = this.#requests.rules;
+    if (rules === this.#checkedRules) {
+      return;
+    }
+    this.#checkedRules = rules;
+    const problem = heapProblem(rules, aeron.platform.host.heapLength);
+    if (problem !== undefined) {
+      this.#warned.add(HEAP_WARNING);
+      context.onError(new AeronError('CLUSTER', problem, { category: 'WARN' }));
+    } else if (this.#warned.delete(HEAP_WARNING)) {
+      context.notice('the limits of the service have been lowered, and now fit the heap of this member');
+    }
+  }
+
+  *#topicSamples(): Generator<readonly [label: string, value: number]> {
+    const { topics } = this.#state;
+    if (this.#topicQueryCount > 0) {
+      yield ['topic_queries_total', this.#topicQueryCount];
+    }
+    for (const { name, log } of shownTopics(topics)) {
+      yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
+      yield [labelOf('topic_bytes', { topic: name }), log.length];
+    }
+    const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    for (const { topic, consumer } of shownConsumers(topics)) {
+      const info = timedInfoOf(topics, topic, consumer, nowMs);
+      const { lagMessages, lagMs, deadLetterCount } = info;
+      const labels = { topic: topic.name, consumer: consumer.name };
+      yield [labelOf('consumer_lag_messages', labels), lagMessages];
+      yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];
+      yield [labelOf('consumer_overdue_seconds', labels), 1e6 * info.overdueMs];
+      yield [labelOf('consumer_done_messages', labels), Math.max(0, topic.log.nextOffset - lagMessages)];
+      yield [labelOf('consumer_instances', labels), info.instanceCount];
+      if (consumer.kind === 'shared') {
+        yield [labelOf('consumer_retrying_messages', labels), info.retryingCount];
+        yield [labelOf('consumer_delayed_messages', labels), info.delayedCount];
+        yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
+      }
+      if (lagMessages > 0) {
+        this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(LAG_INTERVAL_MS, this.#onLagTimer, false);
+      }
+    }
+  }
+
+  *#samples(): Generator<readonly [label: string, value: number]> {
+    const { scalars, tables } = this.#state;
+    const rules = this.#requests.rules;
+    yield ['version', scalars.version];
+    yield ['engine_level', scalars.engineLevel];
+    yield ['engine_level_held', Number(scalars.isLevelHeld)];
+    for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
+      let count = 0;
+      for (const [index, endS] of BUCKET_ENDS_S.entries()) {
+        count += buckets[index] as number;
+        yield [labelOf('call_seconds_bucket', { name, le: Number.isFinite(endS) ? endS : '+Inf' }), count];
+      }
+      yield [labelOf('call_seconds_sum', { name }), sumNs];
+      yield [labelOf('call_seconds_count', { name }), count];
+      yield [labelOf('calls_total', { name }), count];
+      yield* Array.from(errors, ([code, value]) => [labelOf('errors_total', { name, code }), value] as const);
+    }
+    for (const [table, { size }] of Object.entries(tables.view(rules.tables.keys()))) {
+      yield [labelOf('rows', { table }), size];
+    }
+    yield* this.#topicSamples();
+    // The limits are known only when the first version has begun.
+    if (scalars.version > 0) {
+      const usages = this.#requests.usage();
+      for (const name of POOL_NAMES) {
+        yield [labelOf('used', { name }), usages[name].used];
+        yield [labelOf('limit', { name }), Math.max(1, usages[name].limit)];
+        this.#warnAbout(name, usages[name]);
+      }
+    }
+  }
+
+  #warnAbout(pool: Pool, usage: Usage): void {
+    const { context } = this.#cluster;
+    const { used, limit } = usage;
+    if (used < RELIEF_SHARE * limit) {
+      if (this.#warned.delete(pool)) {
+        context.notice(`a limit of the service is no longer near: name=${pool} used=${used} limit=${limit}`);
+      }
+    } else if (used >= WARNING_SHARE * limit && !this.#warned.has(pool)) {
+      this.#warned.add(pool);
+      const text = `a limit of the service is near: ${usageText(pool, usage)}`;
+      context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    }
+  }
+}
+
+/**
+ * The label of a counter is short, and has only ASCII. Other characters are escaped as in a URL, so names stay
+ * distinct.
+ */
+function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
+  const plain = (value: unknown): string => `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);
+  return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${plain(value)}"`)}}`;
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member notes the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
+ * That finds a changed handler, helper, constant, schema or library.
+ *
+ * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
+ */
+
+import type { Cluster } from '@aeron/cluster';
+import { AeronError, AgentTerminationError } from '@aeron/core';
+import { behindStamps, FNV_OFFSET_BASIS, FORMATS, fnv1a, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
+import { messageOf } from '@aeron/services/internal';
+
+export const RESULTS_FILE_NAME = 'typed-results.dat';
+const FILE_LENGTH = 4096;
+/** Two slots are written in turn, so that a kill leaves one whole. */
+const SLOT_LENGTH = 32;
+const FIRST_SLOT = STAMP_LENGTH;
+const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
+const STAMP = stampsOf(FORMATS.results);
+const POSITION = 0;
+const TIME = 8;
+const HASH = 16;
+const CHECKSUM = 20;
+
+export class ResultRecord {
+  readonly #cluster: Cluster;
+  readonly #path: string;
+  #file: { readonly view: DataView; unmap(): void } | undefined;
+  /** The newest note of an earlier run, until the replay has reached it. */
+  #expected: ReturnType<typeof newestNote>;
+  #offset = FIRST_SLOT;
+
+  constructor(cluster: Cluster) {
+    const { config, onError } = cluster.context;
+    this.#cluster = cluster;
+    this.#path = `${config.clusterDirectoryName}/${RESULTS_FILE_NAME}`;
+    try {
+      this.#open();
+    } catch (cause) {
+      const text = `a replay with other results will not be noticed: path=${this.#path}: ${messageOf(cause)}`;
+      onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
+    }
+  }
+
+  /** After each message and timer. @throws AgentTerminationError if the replay has given other results. */
+  onEntry(hash: number): void {
+    const { logPosition, time } = this.#cluster;
+    const expected = this.#expected;
+    if (expected !== undefined && logPosition < expected.logPosition) {
+      return;
+    }
+    if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
+      throw new AgentTerminationError(
+        `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
+          'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
+          `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
+      );
+    }
+    this.#expected = undefined;
+    const view = this.#file?.view;
+    if (view !== undefined) {
+      const offset = this.#offset;
+      this.#offset = offset === FIRST_SLOT ? SECOND_SLOT : FIRST_SLOT;
+      view.setFloat64(offset + POSITION, logPosition, true);
+      view.setFloat64(offset + TIME, time, true);
+      view.setInt32(offset + HASH, hash, true);
+      view.setInt32(offset + CHECKSUM, checksumOf(view, offset), true);
+    }
+  }
+
+  close(): void {
+    this.#file?.unmap();
+    this.#file = undefined;
+  }
+
+  #open(): void {
+    const { files, mapper } = this.#cluster.aeron.platform;
+    // A member that the others have outvoted replays in order to get other results.
+    const wasOutvoted = this.#cluster.wasOutvoted();
+    if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
+      files.deleteFile(this.#path);
+    }
+    const mapped =
+      files.kind(this.#path) === 'file'
+        ? mapper.map(this.#path, { access: 'read-write' })
+        : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
+    const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
+    this.#expected = newestNote(view, this.#path);
+    this.#file = { view, unmap: () => mapped.unmap() };
+    if (this.#expected === undefined) {
+      new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(STAMP);
+    }
+  }
+}
+
+/** @param view of the file. */
+export function newestNote(
+  view: DataView,
+  path: string,
+): { logPosition: number; time: number; hash: number } | undefined {
+  const slots = behindStamps(STAMP, new Uint8Array(view.buffer, view.byteOffset, view.byteLength), path);
+  return (slots?.length === FILE_LENGTH - STAMP_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
+    .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
+    .map((offset) => ({
+      logPosition: view.getFloat64(offset + POSITION, true),
+      time: view.getFloat64(offset + TIME, true),
+      hash: view.getInt32(offset + HASH, true),
+    }))
+    .sort((a, b) => b.logPosition - a.logPosition)[0];
+}
+
+function checksumOf(view: DataView, offset: number): number {
+  return fnv1a(FNV_OFFSET_BASIS, new Uint8Array(view.buffer, view.byteOffset + offset, CHECKSUM));
+}

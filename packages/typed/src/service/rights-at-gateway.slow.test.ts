@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The table of calls and rights, over HTTP and over WebSocket. A pipe leads from the relay to the service. */
+
+import { on, once } from 'node:events';
+import { assert, mixText } from '@aeron/base/internal';
+import { defineService } from '@aeron/services';
+import {
+  BUILT_IN_CALLS,
+  decode,
+  decodeAnswer,
+  decodeControlFrame,
+  encode,
+  encodeControlFrame,
+  frameOf,
+  GATEWAY_PROTOCOL,
+  MESSAGE_FRAME,
+  portableHost,
+  QUERY_FRAME,
+  type Rules,
+} from '@aeron/services/internal';
+import * as v from 'valibot';
+import { WebSocket } from 'ws';
+import { http } from '../../../../tests/support/gateway-http.ts';
+import { listen } from '../gateway/listener/listen.ts';
+import { serveInputChecks } from '../gateway/plan/input-checks.ts';
+import { planGateway } from '../gateway/plan/plan.ts';
+import { Relay } from '../gateway/relay/relay.ts';
+import { CALLERS, CASES, type Case, fulfils, messageOf, prepare, type Scene } from './fixtures/rights-table.ts';
+import { codeOf, type TestClient, TestService } from './fixtures/test-service.ts';
+import { emptyLossOf, valid } from './fixtures/valid-inputs.ts';
+
+/** The routes for topics and work make some of these. No request can name them. */
+const WITHOUT_ROUTE = /^(hello|announce|aeron\.(read|follow|await|receive|stop|acquire|commit|commitLate|finish))$/;
+
+async function gatewayTo(client: TestClient, rules: Rules = defineService({ version: 1 }).rules) {
+  const relay = new Relay(portableHost(console.error), (listener) => {
+    const soon = (run: () => void): boolean => {
+      queueMicrotask(run);
+      return true;
+    };
+    client.onMessage = (bytes) => soon(() => listener.onAnswer(1, bytes));
+    soon(() => listener.onLeader(0, true));
+    return {
+      obstacle: undefined,
+      historyId: 'a',
+      maxRequestLength: 100_000,
+      openSession: (connectionId) => soon(() => listener.onOpened(connectionId, 1)),
+      closeSession: () => true,
+      offer(sessionId, message, isQuery) {
+        assert(sessionId === 1, "a call of the client has come in the gateway's own session");
+        return soon(() => client[isQuery ? 'askLeader' : 'log'](decode(message)));
+      },
+      close: async () => undefined,
+    };
+  });
+  const plan = planGateway(true, { defaultPort: 0, hasAuthenticator: false, rules });
+  const endChecks = serveInputChecks(plan, rules);
+  const { url, close } = await listen(plan, relay, console.error);
+  return {
+    url,
+    call: (path: string, json?: unknown) => http(url + path, { json }),
+    close: () =>
+      close()
+        .then(endChecks)
+        .then(() => relay.close()),
+  };
+}
+
+function requestOf({ name, subject }: Case, { state }: Scene): [path: string, json?: unknown] {
+  const { topic = '', consumer } = subject;
+  const path = `/topics/${encodeURIComponent(topic)}`;
+  if (name === 'aeron.read' && consumer === undefined) {
+    return [`${path}/messages`];
+  }
+  switch (name) {
+    case 'aeron.publish':
+      return [`${path}/messages`, 1];
+    case 'aeron.join':
+      return [`${path}/consumers/${consumer}/take`, { wait: 0 }];
+    case 'aeron.take':
+      return [
+        `${path}/consumers/${consumer}/ack`,
+        { receipts: [`1-1-0-${mixText(0, `a ${topic} ${consumer}`) >>> 0}`] },
+      ];
+    case 'aeron.acceptLoss':
+      return [`/calls/${name}`, valid(name, { loss: emptyLossOf(state.topics.all.get('orders')) })[1]];
+    default:
+      return [`/calls/${name}`, valid(name, BUILT_IN_CALLS[name].kind === 'request' ? { id: undefined } : subject)[1]];
+  }
+}
+
+const hasRoute = ({ name, subject }: Case): boolean =>
+  !WITHOUT_ROUTE.test(name) || (name === 'aeron.read' && subject.consumer === undefined);
+
+// A token gives neither the role of a member nor that of a replica.
+const CLIENTS = Object.entries(CALLERS).filter(([, { is }]) => is?.key === undefined && is?.name !== 'member');
+
+it.concurrent.each(CLIENTS)('%s', async (_, caller) => {
+  const { may, also = ['useMyEvents'], readsEvents = true } = caller;
+  const abilities = [...may, ...also, ...(readsEvents ? (['readEvents'] as const) : [])];
+  /** The forbidden calls come first, because the others take their subjects away. */
+  const expected = [
+    ...CASES.filter(({ need }) => !fulfils(abilities, need)).map((each) => ({ ...each, code: 'FORBIDDEN' })),
+    ...CASES.filter(({ need }) => fulfils(abilities, need)).map((each) => ({ ...each, code: 'ok' })),
+  ];
+
+  async function overHttp(): Promise<unknown[]> {
+    const scene = prepare(caller);
+    const { call, close } = await gatewayTo(scene.client);
+    const wrong: unknown[] = [];
+    for (const each of expected.filter(hasRoute)) {
+      const { status, body } = await call(...requestOf(each, scene));
+      wrong.push(...(status === (each.code === 'ok' ? 200 : 403) ? [] : [[each.title, status, body]]));
+    }
+    await close();
+    return wrong;
+  }
+
+  async function overWebSocket(): Promise<unknown[]> {
+    const scene = prepare(caller);
+    const { url, close } = await gatewayTo(scene.client);
+    const socket = new WebSocket(url, GATEWAY_PROTOCOL);
+    const frames = on(socket, 'message');
+    const next = async (): Promise<Buffer> => (await frames.next()).value[0];
+    await once(socket, 'open');
+    socket.send(encodeControlFrame({ type: 'open', token: null }));
+    expect([await next(), await next()].map(decodeControlFrame)).toMatchObject([{ type: 'accepted' }, { round: 1 }]);
+    socket.send(encodeControlFrame({ type: 'begin', round: 1 }));
+    const wrong: unknown[] = [];
+    for (const each of expected) {
+      const kind = BUILT_IN_CALLS[each.name].kind === 'query' ? QUERY_FRAME : MESSAGE_FRAME;
+      const isAnnouncement = each.name === 'announce';
+      socket.send(frameOf(kind, encode(messageOf(scene, each))));
+      if (!isAnnouncement) {
+        const outcome = decodeAnswer(decode((await next()).subarray(1)))?.outcome;
+        wrong.push(...(codeOf(outcome) === each.code ? [] : [[each.title, outcome]]));
+      }
+    }
+    await close();
+    // An announcement gets no answer.
+    expect(scene.state.announcements.size > 0).toBe(abilities.includes('announce'));
+    return wrong;
+  }
+
+  expect({ http: await overHttp(), webSocket: await overWebSocket() }).toEqual({ http: [], webSocket: [] });
+});
+
+it('the calls that belong to a session have no route', async () => {
+  const { call, close } = await gatewayTo(prepare({ may: [] }).client);
+  const calls = CASES.filter((each) => !hasRoute(each)).map(({ name }) => call(`/calls/${name}`, {}));
+  expect(new Set((await Promise.all(calls).finally(close)).map(({ status }) => status))).toEqual(new Set([404]));
+});
+
+it('a command is checked with the schema of the version that runs', async () => {
+  const first = defineService({ version: 1 }).command('say', v.object({ text: v.string() }), (_, { text }) => text);
+  const second = first.upgrade({ version: 2 }).command('say', v.object({}), () => '');
+  const { call, close } = await gatewayTo(new TestService(first).connect('eve'), second.rules);
+  expect((await call('/commands/say', { text: 'old' }).finally(close)).body).toBe('old');
+});
+
+it('version 0 does not pass for one whose migration has failed', async () => {
+  const { call, close } = await gatewayTo(new TestService(defineService({ version: 1 })).connect({ name: '' }));
+  expect(await call('/calls/activate', { version: 0 }).finally(close)).toMatchObject({ body: { code: 'NOT_READY' } });
+});

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tries each built-in call, for each kind of caller, on each kind of subject, and by each way in. */
+
+import { BUILT_IN_CALLS, type BuiltInName } from '@aeron/services/wire/built-in-calls';
+import type { TopicInfo } from '@aeron/services/wire/topic-values';
+import { topicSections } from '../topics/store/topic-snapshot.ts';
+import { CALLERS, CASES, type Case, fulfils, messageOf, prepare, type Scene } from './fixtures/rights-table.ts';
+import { codeOf } from './fixtures/test-service.ts';
+import { CALL_NAMES, valid } from './fixtures/valid-inputs.ts';
+
+const REFUSED_AT_FULL_DISK: readonly BuiltInName[] = ['aeron.publish', 'aeron.finish', 'activate'];
+const ABOUT_THE_TOPIC = CASES.filter(({ subject }) => subject.topic?.startsWith('orders'));
+
+/** A refusal in the log changes only the hash of the results, and the stored answers of its caller. */
+function stateOf({ state: { topics, scalars, announcements } }: Scene): string {
+  return JSON.stringify([topicSections(topics), { ...scalars, resultHash: 0 }, [...announcements]]);
+}
+
+/** Sends the call by each way in. The log comes last, because only it may change something. */
+function observe(scene: Scene, each: Case) {
+  const { client, state } = scene;
+  const message = messageOf(scene, each);
+  const [screening, fullDisk] = [false, true].map((isDiskFull) => {
+    const { passes, outcome } = client.screen(message, { isDiskFull });
+    return passes ? 'passes' : codeOf(outcome);
+  });
+  const leader = codeOf(client.askLeader(message));
+  const standby = codeOf(client.askStandby(message));
+  const { outcome, isJunk } = client.log(message);
+  const log = each.name === 'announce' && state.announcements.size > 0 ? 'ok' : codeOf(outcome);
+  // Whether a hello is junk is no matter of rights. See screening.test.ts.
+  return { screening, fullDisk, leader, standby, log, isJunk: isJunk && each.name !== 'hello' };
+}
+
+/** @param code `ok`, or that of the refusal. */
+function expectationOf({ name, subject }: Case, code: string): ReturnType<typeof observe> {
+  if (BUILT_IN_CALLS[name].kind === 'query' || name === 'status') {
+    const standby = code === 'ok' && subject.consumer !== undefined ? 'READ_ONLY' : code;
+    return { screening: code, fullDisk: code, leader: code, standby, log: code, isJunk: true };
+  }
+  const asQuery = { leader: 'INVALID_MESSAGE', standby: 'READ_ONLY' };
+  if (code === 'ok') {
+    const fullDisk = REFUSED_AT_FULL_DISK.includes(name) ? 'DISK_FULL' : 'passes';
+    return { screening: 'passes', fullDisk, ...asQuery, log: 'ok', isJunk: false };
+  }
+  const refusal = name === 'announce' ? 'no answer' : code;
+  return { screening: refusal, fullDisk: refusal, ...asQuery, log: refusal, isJunk: true };
+}
+
+/** There are thousands of cases, and `expect` takes longer than one of them. So it only reports a difference. */
+function expectSame({ title }: Case, actual: unknown, expected: unknown): void {
+  if (JSON.stringify(actual) !== JSON.stringify(expected)) {
+    expect({ [title]: actual }).toEqual({ [title]: expected });
+  }
+}
+
+function check(scene: Scene, each: Case, code: string): void {
+  expectSame(each, observe(scene, each), expectationOf(each, code));
+}
+
+it('each built-in call has expectations', () => {
+  expect(new Set(CASES.map(({ name }) => name))).toEqual(new Set(CALL_NAMES));
+});
+
+describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
+  const { may, ifMissing = may, also = ['useMyEvents'], readsEvents = true } = caller;
+  const isAllowed = ({ need }: Case) =>
+    fulfils([...may, ...also, ...(readsEvents ? (['readEvents'] as const) : [])], need);
+
+  it('can make the expected calls, and the others change nothing', () => {
+    const scene = prepare(caller);
+    const before = stateOf(scene);
+    const names = scene.client.call<TopicInfo[]>(...valid('aeron.topics')).map(({ name }) => name);
+    expect(names).toEqual([readsEvents && '$events', may.includes('see') && 'orders'].filter(Boolean));
+    for (const each of CASES.filter((one) => !isAllowed(one))) {
+      check(scene, each, 'FORBIDDEN');
+    }
+    expect(stateOf(scene)).toBe(before);
+    for (const each of CASES.filter(isAllowed)) {
+      check(scene, each, 'ok');
+    }
+  });
+
+  it('learns that the topic is missing only if it could create it, or could make the call', () => {
+    const scene = prepare(caller, { hasTopic: false });
+    const mayCreate = ifMissing.includes('create');
+    for (const each of ABOUT_THE_TOPIC.filter(({ need }) => !need.includes('useTheirs'))) {
+      if (each.name === 'aeron.create') {
+        check(prepare(caller, { hasTopic: false }), each, mayCreate ? 'ok' : 'FORBIDDEN');
+      } else if (['aeron.await', 'aeron.receive'].includes(each.name) && fulfils(ifMissing, each.need)) {
+        // A standby refuses each wait for a consumer before it looks for the topic.
+        expectSame(each, observe(scene, each), { ...expectationOf(each, 'UNKNOWN_TOPIC'), standby: 'READ_ONLY' });
+      } else {
+        check(scene, each, mayCreate || fulfils(ifMissing, each.need) ? 'UNKNOWN_TOPIC' : 'FORBIDDEN');
+      }
+    }
+  });
+
+  if (may.length === 0 && ifMissing.length === 0) {
+    it('gets the same words whether or not the topic exists', () => {
+      const scenes = [true, false].map((hasTopic) => prepare(caller, { hasTopic }));
+      for (const each of ABOUT_THE_TOPIC) {
+        const [withTopic, without] = scenes.map((scene) => scene.client.log(messageOf(scene, each)).outcome);
+        expectSame(each, withTopic, without);
+      }
+    });
+  }
+});

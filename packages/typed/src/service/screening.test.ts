@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Screening decides more than rights. These tests are about hellos, copies, lists and a full disk. */
+
+import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
+import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { MAX_LIST_LENGTH } from '@aeron/services/wire/envelope';
+import * as v from 'valibot';
+import { codeOf, MEMBER, type TestClient, TestService } from './fixtures/test-service.ts';
+import { messageFor, valid } from './fixtures/valid-inputs.ts';
+
+const shape = { version: 1, topics: true, errors: { SOLD_OUT: v.void() }, limits: { maxWork: 400_000 } } as const;
+const shop = defineService(shape)
+  .command('order', v.optional(v.number(), 1), (_, length) => 'x'.repeat(length))
+  .command('miss', v.void(), ({ fail }) => fail('SOLD_OUT'))
+  .allow('topics', () => true);
+const closed = shop.allow('order', () => false);
+/** The share of the reserve is 3,000 bytes, so it has room for three such entries. */
+const FULL = { isDiskFull: true, length: 1000 - ENTRY_OVERHEAD_LENGTH };
+
+function start(definition: Definition = shop) {
+  const service = new TestService(definition, { reserveLength: 32 * 3000 });
+  const ann = service.connect('ann');
+  ann.call(...valid('aeron.create'));
+  ann.call(...valid('aeron.join'));
+  service.nowNs += 60e9;
+  return { service, ann };
+}
+
+const times = <Item>(count: number, make: () => Item): Item[] => Array.from({ length: count }, make);
+/** How many of 20 copies of the message get into the log. */
+const passCountOf = (client: TestClient, ...screened: Parameters<TestClient['screen']>) =>
+  times(20, () => client.screen(...screened)).filter(({ passes }) => passes).length;
+const refused = (code: string, text: string, data?: string) => ({
+  passes: false,
+  outcome: { code, message: expect.stringContaining(text), data },
+});
+
+describe('a hello', () => {
+  it('passes eight times at once and then once a second, but always for a member', () => {
+    const { service, ann } = start();
+    expect(passCountOf(ann, ann.hello())).toBe(8);
+    expect(ann.screen(ann.hello())).toMatchObject(refused('LIMIT_REACHED', 'too often'));
+    service.nowNs += 2e9;
+    expect([ann, service.connect(MEMBER)].map((client) => passCountOf(client, client.hello()))).toEqual([2, 20]);
+  });
+
+  it('is junk in the log if it comes too often', () => {
+    const { ann } = start();
+    expect(times(9, () => ann.log(ann.hello()).isJunk).indexOf(true)).toBe(8);
+  });
+
+  it.each<[string, () => boolean, boolean]>([
+    ['allows', () => true, false],
+    ['forbids', () => false, true],
+    ['throws for', () => JSON.parse('{'), true],
+  ])("of a caller that '*' %s", (_, permission, isJunk) => {
+    const { service, ann } = start(shop.allow('*', permission));
+    const { resultHash } = service.state.scalars;
+    expect(ann.log(ann.hello())).toMatchObject({ outcome: { code: null }, isJunk });
+    expect(service.state.scalars.resultHash).toBe(resultHash);
+  });
+});
+
+it('an announcement needs the secret, even from a member', () => {
+  const member = start().service.connect(MEMBER);
+  const forged = messageFor(member, 'announce', { secret: 'guess' });
+  expect([member.screen(forged), member.log(forged)]).toMatchObject([{ passes: false, answers: [] }, { isJunk: true }]);
+});
+
+describe('a command', () => {
+  it('needs a known name, and a caller of the same identity with its secret', () => {
+    const { service, ann } = start();
+    const forgotten = refused('CALLER_FORGOTTEN', 'callerId=1');
+    expect(ann.screen(ann.command('steal'))).toMatchObject(refused('UNKNOWN_CALL', 'among the commands', 'not-logged'));
+    expect(ann.screen(ann.command('order', 1, { secret: 1 }))).toMatchObject(forgotten);
+    expect(service.connect('eve').screen(ann.command('order'))).toMatchObject(forgotten);
+  });
+
+  it('gets no answer when its caller no longer waits for it', () => {
+    const { ann } = start();
+    ann.log(ann.command('order', 1, { id: 51, oldestPendingId: 50 }));
+    expect(ann.screen(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, answers: [] });
+    expect(ann.screen(ann.command('order', 1, { id: 50 })).passes).toBe(true);
+  });
+
+  it('that has run is no junk, even if it has failed, or could not run again', () => {
+    let askedCount = 0;
+    const { ann } = start(shop.allow('miss', () => askedCount++ === 0));
+    expect(ann.log(ann.command('miss'))).toMatchObject({ outcome: { code: 'SOLD_OUT' }, isJunk: false });
+    expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isJunk: false });
+  });
+
+  it('that has run gets its first answer without the log, after its caller has lost the permission', () => {
+    const { service, ann } = start();
+    const command = ann.command('order');
+    ann.log(command);
+    service.replaceCode(closed);
+    expect(ann.screen(command)).toMatchObject({ passes: false, outcome: { code: null, result: 'x' } });
+  });
+
+  it('without a permission is tolerated a few times, if it is short and its idempotency key has an answer', () => {
+    const { service, ann } = start();
+    const withKey = (idempotencyKey: string) => ann.command('order', 1, { idempotencyKey });
+    ann.log(withKey('used'));
+    service.replaceCode(closed);
+    expect([passCountOf(ann, withKey('new')), passCountOf(ann, withKey('used'), { length: 8001 })]).toEqual([0, 0]);
+    expect(passCountOf(ann, withKey('used'), { length: 8000 })).toBe(8);
+  });
+});
+
+describe('a list', () => {
+  it('passes if one of its commands does, and is otherwise answered call by call', () => {
+    const { ann } = start();
+    const junk = [ann.command('steal'), ann.hello(), messageFor(ann, 'aeron.topics'), []];
+    const { passes, answers } = ann.screen(junk);
+    expect(answers.map(({ outcome }) => codeOf(outcome))).toEqual([
+      'UNKNOWN_CALL',
+      ...times(3, () => 'INVALID_MESSAGE'),
+    ]);
+    expect([passes, ann.log(junk).isJunk]).toEqual([false, true]);
+    expect(ann.screen([...junk, ann.command('order')])).toMatchObject({ passes: true, answers: [] });
+  });
+
+  it('has at most 1,000 commands', () => {
+    const { ann } = start();
+    const listOf = (count: number) => times(count, () => ann.command('order'));
+    expect(ann.screen(listOf(1000)).passes).toBe(true);
+    expect(ann.screen(listOf(1001))).toMatchObject(refused('INVALID_MESSAGE', 'envelope'));
+  });
+
+  it('is left to the log when its checks have done more than the work of one handler', () => {
+    const { ann } = start();
+    const resets = (count: number) => times(count, () => messageFor(ann, 'aeron.reset', { consumer: 'missing' }));
+    expect([3, 4].map((count) => ann.screen(resets(count)).passes)).toEqual([false, true]);
+  });
+
+  it.each([
+    [MAX_LIST_LENGTH - 5, null],
+    [MAX_LIST_LENGTH - 4, 'FORBIDDEN'],
+  ])('of copies whose caller has lost its right gets a stored result of %d bytes with the code %s', (length, code) => {
+    const { service, ann } = start();
+    const command = ann.command('order', length);
+    ann.log(command);
+    service.replaceCode(closed);
+    const { passes, answers } = ann.screen(times(100, () => command));
+    expect([passes, answers.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
+  });
+});
+
+describe('at a full disk', () => {
+  it('a command that needs space passes only if it has run already', () => {
+    const { ann } = start();
+    const withKey = () => ann.command('order', 1, { idempotencyKey: 'key' });
+    const messages = [ann.command('order'), messageFor(ann, 'aeron.publish')];
+    for (const message of [...messages, withKey()]) {
+      expect(ann.screen(message, FULL)).toMatchObject(refused('DISK_FULL', 'need space', 'not-logged'));
+      ann.log(message);
+    }
+    expect([...messages, withKey()].map((message) => ann.screen(message, FULL).passes)).toEqual([true, true, true]);
+  });
+
+  it('a caller has one share of the reserve for its consumers, and one for its other calls, until a snapshot', () => {
+    const { service, ann } = start();
+    const usage = () => service.requests.usage().reserveLogLength;
+    const [take, deletion] = [messageFor(ann, 'aeron.take'), messageFor(ann, 'aeron.delete')];
+    expect([passCountOf(ann, take), usage().used]).toEqual([20, 0]);
+    expect([passCountOf(ann, take, FULL), usage()]).toEqual([3, { identity: 'ann', used: 3000, limit: 3000 }]);
+    expect(ann.screen(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogLength', 'not-logged'));
+    expect([passCountOf(ann, deletion, FULL), passCountOf(ann, ann.hello(), FULL)]).toEqual([3, 0]);
+    service.requests.screening.onSnapshot();
+    expect([usage().used, passCountOf(ann, deletion, FULL), usage().used]).toEqual([0, 3, 3000]);
+  });
+
+  it.each(['acquire', 'commit', 'join', 'reset', 'dropConsumer', 'redeliver'] as const)(
+    '%s counts for the share of the consumers',
+    (name) => {
+      const { ann } = start();
+      const consumer = 'single';
+      const { epoch } = ann.call<{ epoch: number }>(...valid('aeron.acquire', { consumer }));
+      const changes: Record<string, object> = { acquire: { consumer }, commit: { consumer, epoch, offset: 0 } };
+      const messages = [messageFor(ann, `aeron.${name}`, changes[name]), messageFor(ann, 'aeron.take')];
+      expect(messages.map((message) => passCountOf(ann, message, FULL))).toEqual([3, 0]);
+    },
+  );
+
+  it('a new session has no new share, another caller has half of one, and a member needs none', () => {
+    const { service } = start();
+    const clients = ['ann', 'ann', 'bob', MEMBER].map((who) => service.connect(who));
+    expect(clients.map((client) => passCountOf(client, client.hello(), FULL))).toEqual([3, 0, 2, 20]);
+  });
+
+  it('a list takes nothing from the reserve, because each of its calls is screened again', () => {
+    const { ann } = start();
+    const take = messageFor(ann, 'aeron.take');
+    expect([passCountOf(ann, [take, take], FULL), passCountOf(ann, [take], FULL)]).toEqual([20, 3]);
+  });
+});

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the timers of a service. Those that need space wait in their order while the disks are low. See ADR 259. */
+import { DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel, deadlineOf } from '@aeron/cluster/internal';
+import type { Execution } from '../machine/budgets.ts';
+import { onTopicsTimer, TOPICS_TIMER_ID } from '../topics/service/topic-timer.ts';
+import type { RequestDependencies } from './executor.ts';
+
+/** It runs the next postponed timers. */
+const RESUME_TIMER_ID = -1;
+/** The leader must be able to stop them again before they have taken the reserve. */
+const RESUMED_PER_ENTRY = 8;
+/** A timer whose topic is full runs again after this, and 1 ms for each timer. So the attempts can't flood the log. */
+const ROOM_WAIT_MS = 1000;
+
+type TimerRunner = (name: string, input: unknown) => Execution;
+
+export function onTimerEvent(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
+  const { postponedTimers, scalars, timers } = dependencies.state;
+  const level = DISK_LEVEL_TIMER_IDS.indexOf(timerId);
+  if (level >= 0) {
+    setDiskLevel(dependencies, level as DiskLevel);
+  } else if (timerId === TOPICS_TIMER_ID) {
+    onTopicsTimer(dependencies);
+  } else if (scalars.diskLevel === DISK_OK && postponedTimers.size > 0) {
+    if (timers.find(timerId) !== undefined) {
+      postponedTimers.add(timerId);
+    }
+    resume(dependencies, timerId === RESUME_TIMER_ID ? RESUMED_PER_ENTRY : 1, run);
+  } else {
+    runOrPostpone(dependencies, timerId, run);
+  }
+}
+
+export function setDiskLevel(dependencies: RequestDependencies, level: DiskLevel): void {
+  dependencies.state.scalars.diskLevel = level;
+  planResume(dependencies);
+}
+
+function planResume({ cluster, executor, replies, state }: RequestDependencies): void {
+  if (state.scalars.diskLevel === DISK_OK && state.postponedTimers.size > 0) {
+    replies.request(() => cluster.scheduleTimer(RESUME_TIMER_ID, deadlineOf(cluster, executor.nowMs)));
+  }
+}
+
+function resume(dependencies: RequestDependencies, maxCount: number, run: TimerRunner): void {
+  const { postponedTimers, work } = dependencies.state;
+  const workEnd = work.total + dependencies.executor.rules.limits.maxWork;
+  let count = 0;
+  for (const timerId of postponedTimers) {
+    postponedTimers.delete(timerId);
+    runOrPostpone(dependencies, timerId, run);
+    if (++count === maxCount || work.total >= workEnd) {
+      break;
+    }
+  }
+  planResume(dependencies);
+}
+
+function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
+  const { cluster, executor, replies, state } = dependencies;
+  const heapLength = state.timers.find(timerId)?.heapLength ?? 0;
+  const timer = state.timers.delete(timerId);
+  if (timer === undefined) {
+    return;
+  }
+  const execution = run(timer[0], timer[1]);
+  if (execution.outcome.code === 'DISK_FULL') {
+    state.timers.set(timerId, timer, heapLength);
+    state.postponedTimers.add(timerId);
+  } else if (execution.waitsForRoom) {
+    // It does not wait in the queue, where one full topic would hold up all timers.
+    const deadline = deadlineOf(cluster, executor.nowMs + ROOM_WAIT_MS + state.timers.size);
+    state.timers.set(timerId, timer, heapLength);
+    replies.request(() => cluster.scheduleTimer(timerId, deadline));
+  } else {
+    replies.requireSuccess(execution, `the timer ${timer[0]} is dropped`);
+  }
+}

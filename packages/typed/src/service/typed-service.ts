@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
+
+import type { Cluster, ClusteredService } from '@aeron/cluster';
+import { directorySettings, type Engine } from '@aeron/cluster/internal';
+import type { AtomicBuffer } from '@aeron/core';
+import { listCount, resolveSettings, settingsTable } from '@aeron/core/internal';
+import {
+  type Definition,
+  decode,
+  encode,
+  firstVersionFields,
+  MAX_LIST_LENGTH,
+  MAX_MESSAGE_LENGTH,
+  outlineOf,
+  type Rules,
+} from '@aeron/services/internal';
+import { ServiceState } from '../state/service-state.ts';
+import type { TableStore } from '../state/tables.ts';
+import { Announcer, type MemberCredentials } from './announcer.ts';
+import { Observer } from './observer.ts';
+import { Requests } from './requests.ts';
+import { ResultRecord } from './result-record.ts';
+import { NO_VERSION, nextVersion, requireRules } from './versions.ts';
+
+const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
+/** The most that a term of 1 MiB allows. */
+const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
+/** The length of the secret, in 32-bit words. */
+const SECRET_WORDS = 4;
+/** The default reserve of a node. It stands in if there is none, or if this container has not got that setting. */
+const USUAL_RESERVE_LENGTH = 640 * 1024 ** 2;
+/** The header of a list, and the longer `oldestPendingId` that a client may put into its first command. */
+const LIST_SLACK_LENGTH = 192;
+
+const reserveSetting = settingsTable({ storageReserveLength: directorySettings.rows.storageReserveLength });
+
+export interface TypedServiceOptions extends MemberCredentials {
+  /** The newest version. A simulation gives each member its own. */
+  readonly rules: (cluster: Cluster) => Rules;
+  /** Only our own tests set these two: the levels of another build, and a look at the state after each entry. */
+  readonly engine?: (cluster: Cluster) => Engine;
+  readonly onEntry?: (state: ServiceState, cluster: Cluster) => void;
+  /** Only simulations set it. It sees the tables after each command, timer and migration. */
+  readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
+}
+
+/**
+ * Makes the service that runs a definition in a container. A module for `aeron-cluster` exports it like this:
+ *
+ *     export const createService = () => createTypedService(ledger);
+ */
+export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
+  return serviceOfRules({ ...options, rules: () => service.rules });
+}
+
+export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
+  let state: ServiceState;
+  let requests: Requests;
+  /** Empty if the start has failed. */
+  let closeables: readonly { close(): void }[] = [];
+  /** True after a loss, and after an upgrade, whose snapshot lets the next release drop the old rules. */
+  let isSnapshotDue = false;
+  let cluster: Cluster;
+  let rules: Rules;
+
+  function run(): void {
+    const announcer = new Announcer(cluster, state, options);
+    /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
+    const planWork = (needsSnapshot: boolean): void => {
+      const next = nextVersion(rules, state);
+      let requestAtNs = Number.NEGATIVE_INFINITY;
+      isSnapshotDue ||= needsSnapshot;
+      service.doBackgroundWork = (nowNs) => {
+        if (isSnapshotDue && nowNs >= requestAtNs) {
+          requestAtNs = nowNs + SNAPSHOT_REQUEST_INTERVAL_NS;
+          cluster.requestSnapshot();
+        }
+        if (next !== undefined || announcer.isListed) {
+          return announcer.poll(next ?? NO_VERSION, nowNs);
+        }
+        announcer.close();
+        if (!isSnapshotDue) {
+          delete service.doBackgroundWork;
+        }
+        return 0;
+      };
+    };
+    requests = new Requests(cluster, state, rules, {
+      run: (call, execute) => observer.run(call, execute),
+      runTopicQuery: (name, answer) => observer.runTopicQuery(name, answer),
+      onSwitch: planWork,
+      onLoss: () => planWork(true),
+      onChange: () => options.onChange?.(state.tables, state.scalars.version),
+      onEntryEnd() {
+        cluster.addToDigest(state.scalars.resultHash);
+        options.onEntry?.(state, cluster);
+        record.onEntry(state.scalars.resultHash);
+        observer.onChange();
+        if (service.doBackgroundWork === undefined && announcer.isListed) {
+          planWork(false);
+        }
+      },
+    });
+    const record = new ResultRecord(cluster);
+    const observer = new Observer(cluster, state, requests);
+    closeables = [announcer, record, observer];
+    if (state.scalars.version > 0) {
+      planWork(false);
+    }
+  }
+
+  const service: ClusteredService = {
+    hasTypedCalls: true,
+    async onStart(given, snapshot) {
+      cluster = given;
+      rules = options.rules(cluster);
+      state = new ServiceState(cluster.files, options.engine?.(cluster));
+      isSnapshotDue = false;
+      if (snapshot !== undefined) {
+        await state.load(snapshot, ({ version, outline }) =>
+          requireRules(rules, version, outline, cluster.logPosition),
+        );
+      }
+      run();
+    },
+    onSessionMessage: (session, _timestamp, buffer, offset, length) =>
+      requests.onMessage(session, decodeMessage(buffer, offset, length)),
+    onSkippedMessage: (session, buffer, offset, length) =>
+      session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
+    onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
+    onScreen: (session, buffer, offset, length, isDiskFull) =>
+      requests.screening.screen(session, decodeMessage(buffer, offset, length), length, isDiskFull),
+    onStandbyQuery: (session, query) =>
+      requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
+    onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
+    onSessionClose: (session) => requests.onSessionClose(session),
+    onNewLeadershipTerm() {
+      requests.onNewTerm();
+      requests.onNewLeader();
+      if (state.scalars.version === 0) {
+        offerFirstVersion(cluster, rules, state.engine);
+      }
+    },
+    onTakeSnapshot() {
+      isSnapshotDue = false;
+      requests.screening.onSnapshot();
+      return { inBackground: state.snapshot(), maxMessageLength: MAX_SNAPSHOT_MESSAGE_LENGTH };
+    },
+    onTerminate() {
+      for (const each of closeables) {
+        each.close();
+      }
+    },
+  };
+  return service;
+}
+
+function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void {
+  const { host, files } = cluster.aeron.platform;
+  const { config, environment, properties } = cluster.context;
+  const { storageReserveLength } = resolveSettings(reserveSetting, { environment, properties });
+  const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
+  const first = {
+    version: rules.version,
+    outline: outlineOf(rules),
+    secret: secret.join(''),
+    heapLength: host.heapLength,
+    diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
+    reserveLength: storageReserveLength || USUAL_RESERVE_LENGTH,
+    engineLevel: engine.newestLevel,
+  };
+  cluster.offerOwn(encode(firstVersionFields(first)));
+}
+
+/** @returns undefined for an invalid message. In a long list, one valid command could take much junk into the log. */
+export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
+  const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && listCount(bytes, offset, offset + length) > 1;
+  return isLongList || length > MAX_MESSAGE_LENGTH ? undefined : decode(bytes.subarray(offset, offset + length));
+}

@@ -1,0 +1,392 @@
+// SPDX-License-Identifier: Apache-2.0
+/** All that a typed service replicates. It changes only in entries of the log. */
+
+import { DISK_OK, type DiskLevel, ENGINE, type Engine, requireLevel } from '@aeron/cluster/internal';
+import { AeronError } from '@aeron/core';
+import { assert, fail, storedForm } from '@aeron/core/internal';
+import {
+  type Announcement,
+  announcementFields,
+  decodeAnnouncement,
+  decodeRequest,
+  endingWith,
+  FrozenCopier,
+  HELLO,
+  type Hello,
+  type LimitFacts,
+  MAX_VALUE_LENGTH,
+  NO_RULES,
+  type Rules,
+  type RulesInForce,
+  requestFields,
+  type ServiceLimits,
+  withLimitsInForce,
+} from '@aeron/services/internal';
+import { Work } from '../machine/budgets.ts';
+import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
+import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
+import {
+  type Pieces,
+  type RowLoader,
+  readSections,
+  type Section,
+  type SectionName,
+  writeSections,
+} from '../machine/sections.ts';
+import { Shares } from '../machine/shares.ts';
+import { topicUsage } from '../topics/service/topic-usage.ts';
+import { topicLoaderOf, topicSections } from '../topics/store/topic-snapshot.ts';
+import type { TopicFiles } from '../topics/store/topics.ts';
+import { Topics } from '../topics/store/topics.ts';
+import { OrderedMap } from './ordered-map.ts';
+import { TableStore } from './tables.ts';
+
+export type StoredTimer = readonly [name: string, input?: unknown];
+
+/** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
+export const TIMER_LENGTH = 512;
+const copier = new FrozenCopier('state');
+
+const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
+  engineLevel: 'engineLevel',
+  isLevelHeld: 'isLevelHeld',
+  version: 'version',
+  outline: 'outline',
+  failedVersion: 'failedVersion',
+  memberSecret: 'memberSecret',
+  resultHash: 'resultHash',
+  heapLength: 'heapLength',
+  diskLength: 'diskLength',
+  reserveLength: 'reserveLength',
+  operatorLimits: ['operatorLimits', 'keys are data'],
+  diskLevel: 'diskLevel',
+  lastCallerId: 'lastCallerId',
+  lastTimerId: 'lastTimerId',
+  nextKeySweepMs: 'nextKeySweepMs',
+  lastTopicId: 'lastTopicId',
+  lastToken: 'lastToken',
+  topicTimerMs: 'topicTimerMs',
+});
+
+export class ServiceState {
+  /** What this member can run. It is not replicated. */
+  readonly engine: Engine;
+  readonly scalars = {
+    /** 0 until the first version has begun. It comes first in a snapshot, because it says how to read the rest. */
+    engineLevel: 0,
+    isLevelHeld: false,
+    /** 0 until the first version has begun. */
+    version: 0,
+    /** The outline with which the version has begun. */
+    outline: '',
+    /** The last version whose migration has failed. It never begins. */
+    failedVersion: 0,
+    /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
+    memberSecret: '',
+    /**
+     * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
+     */
+    resultHash: 0,
+    heapLength: 0,
+    diskLength: 0,
+    reserveLength: 0,
+    operatorLimits: {} as LimitFacts['operatorLimits'],
+    /** As the leader of this term has logged it. */
+    diskLevel: DISK_OK as DiskLevel,
+    lastCallerId: 0,
+    lastTimerId: 0,
+    nextKeySweepMs: 0,
+    lastTopicId: 0,
+    lastToken: 0,
+    topicTimerMs: null as number | null,
+  };
+  readonly work = new Work();
+  /** A migration replaces it. */
+  tables = new TableStore(this.work);
+  readonly callers = new Callers(this.work);
+  readonly keys = new IdempotencyKeys(this.scalars);
+  readonly topics: Topics;
+  /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
+  readonly timers = new OrderedMap<number, StoredTimer>();
+  /** The ids of those that are due and wait for disk space, oldest first. */
+  readonly postponedTimers = new Set<number>();
+  /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
+  readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
+  /** The HELLO requests that wait for the first version, by session id. */
+  readonly earlyHellos = new Map<number, Hello>();
+
+  constructor(files: TopicFiles, engine = ENGINE) {
+    this.engine = engine;
+    this.topics = new Topics(files, this.keys, this.scalars);
+  }
+
+  /** Later changes do not show in the result. */
+  snapshot(): Iterable<Uint8Array> {
+    const announcements = Array.from(
+      this.announcements,
+      ([memberId, { sessionId, announcement }]) => [memberId, [sessionId, announcementFields(announcement)]] as const,
+    );
+    const earlyHellos = Array.from(
+      this.earlyHellos,
+      ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
+    );
+    return writeSections([
+      [['scalars'], Object.entries(SCALARS.encode(this.scalars))],
+      [['timers'], this.timers.frozen()],
+      [['postponedTimers'], [...this.postponedTimers].entries()],
+      [['announcements'], announcements],
+      [['earlyHellos'], earlyHellos],
+      ...this.callers.sections(),
+      ...this.keys.sections(),
+      ...topicSections(this.topics),
+      ...this.tables.sections(),
+    ]);
+  }
+
+  /**
+   * Adds each row as its piece arrives, so that no step grows with the state.
+   *
+   * @param rulesOf is called when the scalars have been read, unless no version has begun.
+   */
+  load(pieces: Pieces, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
+    let rules: Rules | undefined;
+    return readSections(pieces, (name) => {
+      if (name[0] !== 'scalars' && rules === undefined) {
+        rules = this.scalars.version === 0 ? NO_RULES : withLimitsInForce(rulesOf(this.scalars), this.scalars);
+        this.tables.declare(rules.tables);
+      }
+      return this.#loaderOf(name);
+    });
+  }
+
+  /** What rows and timers take in the heap. */
+  get tableMemoryUsed(): number {
+    return this.tables.heapLength + this.timers.heapLength;
+  }
+
+  usage(rules: RulesInForce) {
+    const { limits } = rules;
+    return {
+      tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
+      answerMemoryLength: this.callers.shares.usage(limits.answerMemoryLength),
+      ...topicUsage(this, rules),
+    };
+  }
+
+  onSessionClose(sessionId: number): void {
+    this.topics.onSessionClose(sessionId);
+    this.earlyHellos.delete(sessionId);
+    for (const [memberId, announced] of this.announcements) {
+      if (announced.sessionId === sessionId) {
+        this.announcements.delete(memberId);
+      }
+    }
+  }
+
+  #loaderOf([kind, detail = '', owners = []]: SectionName): RowLoader<never, never> {
+    switch (kind) {
+      case 'scalars':
+        return (name: string, value) => {
+          if (name === 'engineLevel' && value !== 0) {
+            requireLevel(this.engine, value);
+          }
+          Object.assign(this.scalars, SCALARS.decode({ [name]: value }));
+        };
+      case 'timers':
+        return (timerId, [name, given]: StoredTimer) => {
+          // The copy also detaches bytes from the piece of the snapshot.
+          const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
+          this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapLength);
+        };
+      case 'postponedTimers':
+        return (_index, timerId) => this.postponedTimers.add(timerId);
+      case 'announcements':
+        return (memberId, [sessionId, fields]: [number, unknown]) =>
+          this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
+      case 'earlyHellos':
+        return (sessionId, fields) => {
+          const hello = decodeRequest(fields);
+          assert(hello?.type === HELLO, 'the snapshot has another request in place of a hello');
+          this.earlyHellos.set(sessionId, hello);
+        };
+      case 'callers':
+        return this.callers.load;
+      case 'answers':
+        return this.callers.answerLoader(Number(detail));
+      case 'keys':
+        return this.keys.loader(detail, owners);
+      case 'table':
+        return this.tables.loader(String(detail));
+      default:
+        return topicLoaderOf(this.topics, kind) ?? refuseSection(kind);
+    }
+  }
+}
+
+function refuseSection(kind: string): never {
+  throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
+}
+
+// Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
+// them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
+
+export interface Caller {
+  readonly identity: string;
+  /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
+  readonly secret: number;
+  /** The caller waits for no command below this id. */
+  oldestPendingId: number;
+  /** When it was last heard of. */
+  timeMs: number;
+  /** A publish with a lower id would break the order of its producer. */
+  lastPublishId: number;
+  /** The outcomes, with the id of their command as key and as rank. */
+  readonly answers: RecordQueue;
+}
+
+type StoredCaller = readonly [
+  identity: string,
+  secret: number,
+  oldestPendingId: number,
+  timeMs: number,
+  lastPublishId: number,
+];
+
+class Callers {
+  readonly shares = new Shares();
+  readonly #work: Work;
+  /** Ordered by last activity, the longest silent caller first. */
+  readonly #callers = new Map<number, Caller>();
+  /** The same for each identity, so that finding its silent callers does not visit those of others. */
+  readonly #idsByIdentity = new Map<string, Set<number>>();
+  /** The caller that was appended last, so it need not move. */
+  #last: Caller | undefined;
+
+  constructor(work: Work) {
+    this.#work = work;
+  }
+
+  sections(): Section[] {
+    const callers = [...this.#callers];
+    return [
+      [
+        ['callers'],
+        callers.map(([id, each]) => [
+          id,
+          [each.identity, each.secret, each.oldestPendingId, each.timeMs, each.lastPublishId],
+        ]),
+      ],
+      ...callers.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
+    ];
+  }
+
+  readonly load: RowLoader<number, StoredCaller> = (
+    callerId,
+    [identity, secret, oldestPendingId, timeMs, lastPublishId],
+  ) => {
+    Object.assign(this.add(callerId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
+  };
+
+  answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
+    return (_key, [id, , outcome]) => this.store(this.#known(callerId), id, outcome);
+  }
+
+  add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
+    this.#append(callerId, caller);
+    // That bounds the number of callers, and with it the sections of a snapshot.
+    this.shares.add(identity, QUEUE_LENGTH);
+    return caller;
+  }
+
+  /** It changes nothing. @returns undefined unless identity and secret are those of the caller. */
+  find(callerId: number, identity: string, secret: number) {
+    const caller = this.#callers.get(callerId);
+    return caller?.secret === secret && caller.identity === identity ? caller : undefined;
+  }
+
+  /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
+  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
+    const caller = this.find(callerId, identity, secret);
+    if (caller === undefined) {
+      return undefined;
+    }
+    if (caller.timeMs !== nowMs && caller !== this.#last) {
+      this.#remove(callerId, caller);
+      this.#append(callerId, caller);
+    }
+    caller.timeMs = nowMs;
+    caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
+    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that
+    // long.
+    const { answers } = caller;
+    const { memoryLength } = answers;
+    for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
+      this.#work.total++;
+    }
+    if (answers.memoryLength < memoryLength) {
+      this.shares.add(identity, answers.memoryLength - memoryLength);
+    }
+    return caller;
+  }
+
+  /** @returns what `store` has got. */
+  answerOf({ answers }: Caller, id: number): Uint8Array | undefined {
+    const record = id > answers.highestRank ? undefined : answers.get(id);
+    return record && keyRecordOf(record).outcome;
+  }
+
+  store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {
+    const { memoryLength } = answers;
+    answers.add(id, id, 0, outcome);
+    this.shares.add(identity, answers.memoryLength - memoryLength);
+  }
+
+  /**
+   * Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this
+   * identity.
+   */
+  trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
+    const { shares } = this;
+    if (shares.isFull(identity, limit)) {
+      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => shares.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => shares.isFull(identity, limit));
+    }
+  }
+
+  /** Forgets all callers of this identity, with their answers. */
+  forget(identity: string): void {
+    this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
+  }
+
+  #known(callerId: number): Caller {
+    return this.#callers.get(callerId) ?? fail(`a caller is listed, but does not exist: callerId=${callerId}`);
+  }
+
+  #forgetWhile(callerIds: Iterable<number>, goesOn: (caller: Caller) => boolean): void {
+    for (const callerId of callerIds) {
+      const caller = this.#known(callerId);
+      if (!goesOn(caller)) {
+        return;
+      }
+      this.#remove(callerId, caller);
+      this.#last = undefined; // it must not keep the answers alive
+      this.shares.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
+    }
+  }
+
+  #append(callerId: number, caller: Caller): void {
+    this.#last = caller;
+    this.#callers.set(callerId, caller);
+    const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
+    this.#idsByIdentity.set(caller.identity, ids.add(callerId));
+  }
+
+  #remove(callerId: number, { identity }: Caller): void {
+    const ids = this.#idsByIdentity.get(identity);
+    this.#callers.delete(callerId);
+    if (ids?.delete(callerId) && ids.size === 0) {
+      this.#idsByIdentity.delete(identity);
+    }
+  }
+}

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The tables of the user, and the undo log that makes a command atomic. */
+import { AeronError } from '@aeron/core';
+import { mix, mixText } from '@aeron/core/internal';
+import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/services/internal';
+import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import type { RowLoader, Section } from '../machine/sections.ts';
+import { type Entry, Index, OrderedMap } from './ordered-map.ts';
+
+const MAX_ROW_LENGTH = 16 * 1024 ** 2;
+/** The entry, and its places in the trees, with two indexes. Members can differ in the indexes that refuse nothing. */
+const ROW_LENGTH = 144;
+const MAX_KEY_LENGTH = 64 * 1024;
+const ROWS_PER_INDEX_STEP = 2000;
+/** Arguments that fill 64 KiB of the stack. V8 needs 40 KiB to compile a function. */
+const STACK_PROBE = Array<number>(8192).fill(0);
+const CHANGES_PER_PROBE = 16;
+const copier = new FrozenCopier('state');
+const handOutCopier = new FrozenCopier('handler');
+
+type Rows = OrderedMap<TableKey, unknown>;
+
+interface Change {
+  readonly rows: Rows;
+  readonly before: Entry | undefined;
+  readonly after: Entry | undefined;
+  readonly previous: Change | undefined;
+}
+
+export class TableStore {
+  readonly work: Work;
+  /** The hash of all changes since `begin`. */
+  hash = 0;
+  /** What all rows take in the heap. */
+  heapLength = 0;
+  readonly #tables = new Map<string, ManagedTable>();
+  /** The end of the undo log. */
+  #lastChange: Change | undefined;
+  #changeCount = 0;
+  #isOpen = false;
+
+  constructor(work: Work) {
+    this.work = work;
+  }
+
+  /** The tables with these names, as handlers get them. Tables that no version names keep their rows. */
+  view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
+    return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
+  }
+
+  /** Later changes of either store do not show in the other. */
+  copy(): TableStore {
+    const copy = new TableStore(this.work);
+    copy.heapLength = this.heapLength;
+    for (const [name, { rows }] of this.#tables) {
+      copy.#tables.set(name, new ManagedTable(copy, name, rows.copy()));
+    }
+    return copy;
+  }
+
+  /** Drops the indexes that are not declared so, and adds those of empty tables. `buildIndexes` adds the others. */
+  declare(specs: TableSpecs): void {
+    for (const [tableName, indexSpecs] of specs) {
+      const { indexes, size } = this.#table(tableName).rows;
+      for (const [name, { spec }] of indexes) {
+        if (JSON.stringify(spec) !== JSON.stringify(indexSpecs.get(name))) {
+          indexes.delete(name);
+        }
+      }
+      for (const [name, spec] of size === 0 ? indexSpecs : []) {
+        indexes.set(name, new Index(spec));
+      }
+    }
+  }
+
+  /** @throws Rejection NOT_UNIQUE. */
+  *buildIndexes(specs: TableSpecs): Generator<void> {
+    for (const [tableName, indexSpecs] of specs) {
+      for (const [name, spec] of indexSpecs) {
+        yield* this.#table(tableName).build(name, spec);
+      }
+    }
+  }
+
+  /** Sorted, because the order in which tables were created depends on the snapshot that was loaded. */
+  sections(): Section[] {
+    return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#table(name).rows.frozen()]);
+  }
+
+  loader(name: string): RowLoader<TableKey, unknown> {
+    const table = this.#table(name);
+    return (key, row) => table.load(key, row);
+  }
+
+  begin(): void {
+    this.#isOpen = true;
+    this.hash = 0;
+    this.#changeCount = 0;
+  }
+
+  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
+  requireOpen(operation: string): void {
+    if (!this.#isOpen) {
+      const message = `${operation} is possible only while a command, a timer or a migration runs`;
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', message);
+    }
+  }
+
+  /** A recursion without end must run out of stack here, because within a change that would damage the trees. */
+  change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
+    if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
+      Reflect.apply(Number.isNaN, undefined, STACK_PROBE);
+    }
+    this.#lastChange = { rows, before, after, previous: this.#lastChange };
+    this.hash = mix(this.hash, hash);
+    this.heapLength += (after?.heapLength ?? 0) - (before?.heapLength ?? 0);
+    rows.replace(before, after);
+  }
+
+  commit(): void {
+    this.#lastChange = undefined;
+    this.#isOpen = false;
+  }
+
+  rollBack(): void {
+    for (let change = this.#lastChange; change !== undefined; change = change.previous) {
+      this.heapLength += (change.before?.heapLength ?? 0) - (change.after?.heapLength ?? 0);
+      change.rows.replace(change.after, change.before);
+    }
+    this.commit();
+  }
+
+  #table(name: string): ManagedTable {
+    const table = this.#tables.get(name) ?? new ManagedTable(this, name, new OrderedMap());
+    this.#tables.set(name, table);
+    return table;
+  }
+}
+
+/** It has the methods of `Table`. */
+class ManagedTable {
+  readonly rows: Rows;
+  readonly #store: TableStore;
+  readonly #name: string;
+  readonly #nameHash: number;
+  readonly #rowLabel: string;
+  #hasMutableRows: boolean;
+
+  constructor(store: TableStore, name: string, rows: Rows) {
+    this.rows = rows;
+    this.#store = store;
+    this.#name = name;
+    this.#nameHash = mixText(0, name);
+    this.#rowLabel = `row of the table ${name}`;
+    this.#hasMutableRows = rows.size > 0;
+  }
+
+  get size(): number {
+    return this.rows.size;
+  }
+
+  get(key: TableKey): unknown {
+    this.#store.work.spend(LOOKUP_WORK);
+    return this.#handOut(this.rows.get(key));
+  }
+
+  has(key: TableKey): boolean {
+    this.#store.work.spend(LOOKUP_WORK);
+    return this.rows.find(key) !== undefined;
+  }
+
+  set(key: TableKey, row: unknown): void {
+    if (row === undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
+    }
+    const storedKey = this.#beginChange(key);
+    const { hash: keyHash, heapLength: keyLength } = copier;
+    const frozen = this.#frozenCopy(row);
+    const hash = mix(mix(this.#nameHash, keyHash), copier.hash);
+    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
+    this.#store.work.spend(workOfBytes(copier.length));
+    for (const [name, index] of this.rows.indexes) {
+      this.#requireUnique(name, index, storedKey, frozen);
+    }
+    const change = this.rows.changeOf(storedKey, frozen, heapLength);
+    this.#store.change(this.rows, hash, change[0], change[1]);
+  }
+
+  delete(key: TableKey): boolean {
+    if (!this.has(key)) {
+      return false;
+    }
+    this.#beginChange(key);
+    this.#store.change(this.rows, mix(~this.#nameHash, copier.hash), this.rows.find(key));
+    return true;
+  }
+
+  *keys(): IterableIterator<TableKey> {
+    for (const { key } of this.rows) {
+      this.#store.work.spend(1);
+      yield key;
+    }
+  }
+
+  *values(): IterableIterator<unknown> {
+    for (const { value } of this.rows) {
+      this.#store.work.spend(1);
+      yield this.#handOut(value);
+    }
+  }
+
+  entries(): IterableIterator<[TableKey, unknown]> {
+    return this.#pairs(this.rows);
+  }
+
+  [Symbol.iterator](): IterableIterator<[TableKey, unknown]> {
+    return this.entries();
+  }
+
+  range(indexName: string, prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}) {
+    const index = this.rows.indexes.get(indexName);
+    const facts = `table=${this.#name} index=${indexName}`;
+    if (index === undefined) {
+      const hint = 'A new index of a table with rows is built after the migration';
+      throw new AeronError('INVALID_ARGUMENT', `the table has no such index: ${facts}. ${hint}`);
+    }
+    const problem = rangeProblem(index.spec, prefix, bounds);
+    if (problem !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `${problem}: ${facts} fields=${index.spec.fields.join()}`);
+    }
+    this.#store.work.spend(WRITE_WORK);
+    return this.#pairs(index.range(prefix, bounds));
+  }
+
+  first(indexName: string, prefix?: readonly unknown[], bounds?: Bounds<unknown>): [TableKey, unknown] | undefined {
+    return this.range(indexName, prefix, bounds).next().value;
+  }
+
+  /** Adds a row of a snapshot. */
+  load(key: TableKey, row: unknown): void {
+    const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
+    const keyLength = copier.heapLength;
+    const frozen = this.#frozenCopy(row);
+    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
+    this.rows.set(storedKey, frozen, heapLength);
+    this.#store.heapLength += heapLength;
+  }
+
+  /** Adds an index in steps, unless the table has it. The rows must not change meanwhile. */
+  *build(name: string, spec: IndexSpec): Generator<void> {
+    const index = new Index(spec);
+    let count = 0;
+    if (!this.rows.indexes.has(name)) {
+      for (const entry of this.rows) {
+        this.#requireUnique(name, index, entry.key, entry.value);
+        index.replace(undefined, entry);
+        if (++count % ROWS_PER_INDEX_STEP === 0) {
+          yield;
+        }
+      }
+      this.rows.indexes.set(name, index);
+    }
+  }
+
+  *#pairs(entries: Iterable<Entry>): IterableIterator<[TableKey, unknown]> {
+    for (const { key, value } of entries) {
+      this.#store.work.spend(1);
+      yield [key, this.#handOut(value)];
+    }
+  }
+
+  /** Leaves the hash of the key in the copier. @returns the key as it is stored. */
+  #beginChange(key: TableKey): TableKey {
+    this.#store.requireOpen('changing a table');
+    if (typeof key !== 'string' && typeof key !== 'number' && typeof key !== 'bigint') {
+      throw new AeronError('INVALID_ARGUMENT', `a key must be a string, a number or a bigint: type=${typeof key}`);
+    }
+    const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
+    this.#store.work.spend(WRITE_WORK + workOfBytes(copier.length));
+    return storedKey;
+  }
+
+  #requireUnique(name: string, index: Index, key: TableKey, row: unknown): void {
+    if (index.findConflict(key, row) !== undefined) {
+      const facts = `table=${this.#name} index=${name} key=${key}`;
+      throw new Rejection(refusal('NOT_UNIQUE', `another row has the same values in a unique index: ${facts}`));
+    }
+  }
+
+  #frozenCopy(row: unknown): unknown {
+    const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#hasMutableRows ||= copier.isMutable;
+    return frozen;
+  }
+
+  #handOut(row: unknown): unknown {
+    if (!this.#hasMutableRows || Object.isFrozen(row)) {
+      return row;
+    }
+    const copy = handOutCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#store.work.spend(workOfBytes(handOutCopier.length));
+    return copy;
+  }
+}
+
+function rangeProblem({ fields }: IndexSpec, prefix: readonly unknown[], bounds: Bounds<unknown>): string | undefined {
+  const { gt, gte, lt, lte } = bounds;
+  if (!Array.isArray(prefix)) {
+    return 'the values of the first fields must be an array';
+  }
+  if ((gt !== undefined && gte !== undefined) || (lt !== undefined && lte !== undefined)) {
+    return 'a range has two bounds on the same side';
+  }
+  const count = prefix.length + ((gt ?? gte ?? lt ?? lte) === undefined ? 0 : 1);
+  return count > fields.length ? 'a range has more values than the index has fields' : undefined;
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The program `aeron-typed` as a library.
+ *
+ * @packageDocumentation
+ */
+
+export { typedToolSettings } from './tools/tool-call.ts';
+export { TypedTool, type TypedToolOptions } from './tools/typed-tool.ts';

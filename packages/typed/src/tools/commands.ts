@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands of aeron-typed: those for typed services, and all those of cluster-tool. */
+import { COMMANDS as CLUSTER_COMMANDS, type CommandRow, withMark } from '@aeron/cluster/tool';
+import { compare } from './compare.ts';
+import { inspect } from './inspect.ts';
+import { holdLevel, setServiceLimit } from './service-commands.ts';
+import type { TypedToolCall } from './tool-call.ts';
+
+export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
+  inspect: {
+    group: 'Look inside a typed service',
+    usage: '<service> [calls | tables] [name...]',
+    doc: 'Prints the past calls or the tables of a typed service, from the files of a member or a backup.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
+    takesPoints: true,
+    run: inspect,
+  },
+  compare: {
+    group: 'Look inside a typed service',
+    usage: '<new-service> [deployed-service]',
+    doc: 'Replays the history of a typed service with new code, and names the first difference.',
+    options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
+    takesPoints: true,
+    run: compare,
+  },
+  'set-limit': {
+    group: 'Operate a typed service',
+    usage: '<name> <size-or-default>',
+    doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
+    options: ['timeoutNs'],
+    run: withMark(setServiceLimit),
+  },
+  'hold-level': {
+    group: 'Operate a typed service',
+    doc: 'Keeps the engine level from rising, so that an upgrade of these packages can be rolled back.',
+    options: ['timeoutNs'],
+    run: withMark((call) => holdLevel(call, true)),
+  },
+  'release-level': {
+    group: 'Operate a typed service',
+    doc: 'Lets the engine level rise. After that, the members cannot go back to a release that lacks it.',
+    options: ['timeoutNs'],
+    run: withMark((call) => holdLevel(call, false)),
+  },
+  ...CLUSTER_COMMANDS,
+};

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows.
+ */
+
+import type { Cluster } from '@aeron/cluster';
+import { type ClusterToolCall, fail, StoredHistory, toPositionOf } from '@aeron/cluster/tool';
+import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { failureText, type Rules, versionsOf } from '@aeron/services/internal';
+import { Replies } from '../machine/replies.ts';
+import { Executor } from '../service/executor.ts';
+import { callText, Evidence, jsonOf } from './inspect.ts';
+import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import type { TypedToolCall } from './tool-call.ts';
+
+export async function compare(call: TypedToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
+  const rules = await importRules(call, newPath);
+  const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
+  const history = new StoredHistory(call);
+  const start = history.startFor(call.settings.fromPosition ?? history.starts[0]?.logPosition ?? 0);
+  const evidence = new Evidence(call.platform.files, history, start);
+  return withServices(call, async (startService) => {
+    const service = await startService(rules, start);
+    const deployed = deployedRules && (await startService(deployedRules, start));
+    let [callCount, lastCallPosition] = [0, 0];
+    for (const entry of history.entries(start.logPosition, toPositionOf(call))) {
+      const { resultHash } = service.state.scalars;
+      const calls = await service.apply(entry);
+      const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
+      if (difference !== undefined) {
+        return fail(call, difference);
+      }
+      const { text, snapshot } = (await evidence.check(service)) ?? {};
+      if (text !== undefined) {
+        const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
+        const advice = deployed ? 'The deployed code does so too' : 'Name the deployed code too, to see that call';
+        return fail(call, `${text}. ${advice}${row}`);
+      }
+      callCount += calls.length;
+      lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
+    }
+    if (deployed === undefined && lastCallPosition > evidence.confirmedPosition) {
+      const range = `fromPosition=${evidence.confirmedPosition} toPosition=${lastCallPosition}`;
+      const advice = 'Name the deployed code too, or end the comparison with --to';
+      return fail(
+        call,
+        `the files do not say which results the calls between these positions had: ${range}. ${advice}`,
+      );
+    }
+    const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
+    if (callCount === 0) {
+      const advice = 'Use a history with commands, or widen --from and --to';
+      return fail(call, `there are no calls to compare: ${range}. ${advice}`);
+    }
+    call.print(`no difference: calls=${callCount} ${range}`);
+    rehearseMigrations(call, service, rules);
+    return EXIT_SUCCESS;
+  });
+}
+
+/** @returns undefined if both have done the same for this entry. */
+function differenceOf(
+  before: readonly PastCall[],
+  after: readonly PastCall[],
+  deployed: ReplayedService,
+  service: ReplayedService,
+): string | undefined {
+  const index = before.findIndex(
+    ({ resultHash, outcome }, at) => resultHash !== after[at]?.resultHash || outcome.code !== after[at].outcome.code,
+  );
+  if (index < 0 && deployed.state.scalars.resultHash === service.state.scalars.resultHash) {
+    return undefined;
+  }
+  const [old, now] = [before[index], after[index]];
+  const calls =
+    old && now
+      ? `\n  deployed: ${callText(old)}\n  new:      ${callText(now)}`
+      : ', in a migration, or in a permission for events or consumers';
+  const row = firstDifferentRow(deployed, service);
+  const isSameOutcome = jsonOf(old?.outcome) === jsonOf(now?.outcome);
+  const rest =
+    row === '' && old !== undefined && isSameOutcome
+      ? '\n  Its events or timers differ, or the order of its changes.'
+      : row;
+  return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
+}
+
+/** @returns lines to append, or an empty text. */
+function firstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
+  const [before, after] = [deployed, service].map(({ state }) => state.tables.view(service.rules.tables.keys()));
+  for (const [name, table] of Object.entries(after ?? {})) {
+    const other = before?.[name];
+    for (const key of [...(other?.keys() ?? []), ...table.keys()]) {
+      const [old, now] = [other, table].map((each) => (each?.has(key) ? jsonOf(each.get(key)) : 'no row'));
+      if (old !== now) {
+        return `\nthe first row that differs is table=${name} key=${jsonOf(key)}\n  deployed: ${old}\n  new:      ${now}`;
+      }
+    }
+  }
+  return '';
+}
+
+/** Runs the versions that the cluster has not begun yet. @throws AeronError CLUSTER if a migration fails. */
+function rehearseMigrations(
+  { platform, print }: ClusterToolCall,
+  { cluster, state }: ReplayedService,
+  newest: Rules,
+): void {
+  const { version, failedVersion } = state.scalars;
+  for (const rules of versionsOf(newest).filter(
+    (each) => version > 0 && each.version > Math.max(version, failedVersion),
+  )) {
+    const startNs = platform.clock.nanoTime();
+    const parts = {
+      cluster: cluster as unknown as Cluster,
+      state,
+      replies: new Replies(cluster as unknown as Cluster),
+    };
+    const steps = new Executor(parts, rules, state.tables.copy()).migrate();
+    let step = steps.next();
+    while (step.done !== true) {
+      step = steps.next();
+    }
+    const { outcome } = step.value;
+    if (outcome.code !== null) {
+      throw new AeronError(
+        'CLUSTER',
+        `the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureText(outcome)}`,
+      );
+    }
+    print(
+      `the migration works: version=${rules.version} durationMs=${Math.ceil((platform.clock.nanoTime() - startNs) / 1e6)}`,
+    );
+  }
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `inspect`: the tables of a typed service at any retained position, or its past calls. */
+
+import { type ClusterToolCall, type HistoryStart, StoredHistory, toPositionOf } from '@aeron/cluster/tool';
+import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
+import { failureText } from '@aeron/services/internal';
+import { readSections } from '../machine/sections.ts';
+import { newestNote, RESULTS_FILE_NAME } from '../service/result-record.ts';
+import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import type { TypedToolCall } from './tool-call.ts';
+
+export async function inspect(call: TypedToolCall, args: readonly string[]): Promise<number> {
+  const [path = '', subject = 'tables', ...names] = args;
+  if (subject !== 'calls' && subject !== 'tables') {
+    throw new ConfigurationError(`expected calls or tables: argument=${subject}`);
+  }
+  const { fromPosition } = call.settings;
+  const toPosition = toPositionOf(call);
+  if (subject === 'tables' && fromPosition !== undefined) {
+    throw new ConfigurationError(`tables are shown at one position, which --to names: --from=${fromPosition}`);
+  }
+  const rules = await importRules(call, path);
+  const history = new StoredHistory(call);
+  const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
+  const start = history.startFor(Math.min(from, toPosition));
+  const evidence = new Evidence(call.platform.files, history, start);
+  return withServices(call, async (startService) => {
+    const service = await startService(rules, start);
+    let shownPosition: number | undefined;
+    const finish = (): number => {
+      if (subject === 'tables') {
+        printTables(call, service, names);
+      }
+      return service.cluster.logPosition;
+    };
+    // It goes on behind the last position, up to the next hash that shows whether this is the right code.
+    for (const entry of history.entries(start.logPosition)) {
+      shownPosition ??= entry.position > toPosition ? finish() : undefined;
+      if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
+        break;
+      }
+      for (const past of await service.apply(entry)) {
+        if (past.logPosition > from && shownPosition === undefined && isWanted(past.name, names)) {
+          call.print(callText(past), plainData(callRecord(past)));
+        }
+      }
+      const contradiction = await evidence.check(service);
+      if (contradiction !== undefined) {
+        throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
+      }
+    }
+    if (shownPosition === undefined) {
+      finish();
+    }
+    return EXIT_SUCCESS;
+  });
+}
+
+/** Consumers of topics call all the time, so their calls are shown only by name. */
+function isWanted(name: string, names: readonly string[]): boolean {
+  return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
+}
+
+/** Without names, it prints the number of rows of each table. */
+function printTables({ print }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
+  const { rules, state, cluster } = service;
+  const tables = state.tables.view(rules.tables.keys());
+  const unknown = names.find((name) => !Object.hasOwn(tables, name));
+  if (unknown !== undefined) {
+    const facts = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
+    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${facts}`);
+  }
+  if (names.length === 0) {
+    const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));
+    const facts = { logPosition: cluster.logPosition, version: rules.version };
+    const lines = Object.entries(rowCounts).map(([name, count]) => `\n${name}: rows=${count}`);
+    const text = `logPosition=${facts.logPosition} version=${facts.version}${lines.join('')}`;
+    print(text, { ...facts, rowCounts });
+  }
+  for (const table of names) {
+    for (const [key, row] of tables[table] ?? []) {
+      print(`${table} ${jsonOf(key)} ${jsonOf(row)}`, plainData({ table, key, row }));
+    }
+  }
+}
+
+/** The values of an application keep their own form, in which a bigint is always a string. */
+function plainData(facts: object): object {
+  return { toJSON: () => JSON.parse(jsonOf(facts)) };
+}
+
+function callRecord(past: PastCall) {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated, traceparent } = past;
+  const { outcome } = past;
+  return {
+    logPosition,
+    time: new Date(timeMs).toISOString(),
+    ...(kind === 'timers' ? { timer: name } : { command: name, caller }),
+    input,
+    ...(outcome.code === null
+      ? { result: outcome.result }
+      : { error: { code: outcome.code, message: failureText(outcome), data: outcome.data } }),
+    idempotencyKey: idempotencyKey ?? undefined,
+    isRepeated,
+    traceparent,
+  };
+}
+
+export function callText(past: PastCall): string {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
+  const { outcome } = past;
+  const facts = [
+    caller !== '' && `caller=${jsonOf(caller)}`,
+    idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
+    input !== undefined && `input=${jsonOf(input)}`,
+    outcome.code === null
+      ? `result=${jsonOf(outcome.result)}`
+      : `error=${outcome.code} ${jsonOf(outcome.data ?? failureText(outcome))}`,
+    isRepeated === true && '(the result of the first call with this key)',
+  ];
+  const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;
+  return [logPosition, new Date(timeMs).toISOString(), title, ...facts.filter(Boolean)].join(' ');
+}
+
+/** JSON has neither big integers nor bytes. They become decimal and base64 strings. */
+export function jsonOf(value: unknown): string {
+  return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key, converted) {
+    const each = this[key];
+    if (each instanceof Uint8Array) {
+      return Buffer.from(each).toString('base64');
+    }
+    return typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? `${each}` : converted;
+  });
+}
+
+// The log has no results. But each snapshot has their hash, and a member notes the latest one.
+
+export interface Contradiction {
+  readonly text: string;
+  /** The snapshot that has other results, if it was one. */
+  readonly snapshot: HistoryStart | undefined;
+}
+
+export class Evidence {
+  /** Up to here, the replay is known to have given the results that the cluster had. */
+  confirmedPosition: number;
+  /** The hash of the results that the member has stored last. A backup has none. */
+  readonly #note: ReturnType<typeof newestNote>;
+  readonly #snapshots: ReadonlyMap<number, HistoryStart>;
+
+  constructor(files: Files, { clusterDirectory, starts }: StoredHistory, start: HistoryStart) {
+    this.confirmedPosition = start.logPosition;
+    const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
+    this.#note =
+      clusterDirectory !== undefined && files.kind(path) === 'file'
+        ? newestNote(new DataView(new Uint8Array(files.read(path)).buffer), path)
+        : undefined;
+    this.#snapshots = new Map(starts.map((each) => [each.logPosition, each]));
+  }
+
+  /** Call it after each entry. */
+  async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<Contradiction | undefined> {
+    const snapshot = this.#snapshots.get(logPosition);
+    const note = this.#note?.logPosition === logPosition && this.#note.time === time ? this.#note : undefined;
+    const hash = snapshot === undefined ? note?.hash : await resultHashOf(snapshot);
+    if (hash !== undefined && hash !== state.scalars.resultHash) {
+      const range = `fromPosition=${this.confirmedPosition} toPosition=${logPosition}`;
+      return { snapshot, text: `a call between these positions gives another result than it did: ${range}` };
+    }
+    this.confirmedPosition = hash === undefined ? this.confirmedPosition : logPosition;
+    return undefined;
+  }
+}
+
+/** The scalars come first, so the rest of the snapshot is not read. */
+async function resultHashOf({ readSnapshot }: HistoryStart): Promise<number | undefined> {
+  let hash: number | undefined;
+  const found = new Error('the hash is found');
+  await readSections(readSnapshot?.().body ?? [], () => (name: string, value: number) => {
+    if (name === 'resultHash') {
+      hash = value;
+      throw found;
+    }
+  }).catch((error) => (error === found ? undefined : Promise.reject(error)));
+  return hash;
+}

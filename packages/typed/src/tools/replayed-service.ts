@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A typed service that applies a stored history, without a driver, an archive or other members. See ADR 202. */
+import type { StoredMessage } from '@aeron/archive/internal';
+import { delay } from '@aeron/client/internal';
+import type { Cluster } from '@aeron/cluster';
+import { nowMsOf, SESSION_HEADER_LENGTH } from '@aeron/cluster/internal';
+import {
+  ClientSession,
+  type ClientSessionFacts,
+  ClusterRandom,
+  type ClusterToolCall,
+  containerSettings,
+  enumNames,
+  type HistoryStart,
+  importService,
+  type ListedFile,
+  parseFileList,
+  ReplayedFiles,
+  type SessionEgress,
+  scratchDirectoryOf,
+  serviceModuleOf,
+} from '@aeron/cluster/tool';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { refuseNewerMessage } from '@aeron/codecs/internal';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
+import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/services/internal';
+import type { Execution } from '../machine/budgets.ts';
+import { type Call, type RequestListener, Requests } from '../service/requests.ts';
+import { decodeMessage } from '../service/typed-service.ts';
+import { requireRules } from '../service/versions.ts';
+import { ServiceState } from '../state/service-state.ts';
+
+const timeUnitName = enumNames(ClusterTimeUnit);
+const NO_EGRESS = { send: () => undefined } as unknown as SessionEgress;
+/** Signals and output get their turn after this many entries. */
+const ENTRIES_PER_TURN = 2000;
+
+export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isRepeated'> {
+  readonly logPosition: number;
+  readonly timeMs: number;
+  /** The hash of all results up to this call. */
+  readonly resultHash: number;
+}
+
+/** The newest version of the service that a module exports. @throws AeronError INVALID_ARGUMENT. */
+export async function importRules(call: ClusterToolCall, path: string): Promise<Rules> {
+  const file = serviceModuleOf(call, path);
+  const load = async (specifier: string) => ({ all: await importService(specifier) });
+  const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
+  // A CommonJS module may be seen as its default export alone.
+  const exported = [...Object.values(all), ...Object.values(all.default ?? {})].flatMap(
+    (value) => (value as Partial<Definition> | undefined)?.rules ?? [],
+  );
+  const newest = exported.find((rules) => exported.every((other) => follows(rules, other)));
+  if (newest === undefined) {
+    const problem = 'expected a module that exports the result of defineService, and no other service';
+    throw new AeronError('INVALID_ARGUMENT', `${problem}: path=${file} serviceCount=${exported.length}`);
+  }
+  return newest;
+}
+
+/**
+ * Whether `other` is an earlier link of the chain that has led to `rules`, or the same. Modules may export those, too.
+ */
+function follows(rules: Rules, other: Rules): boolean {
+  if (rules.version > other.version) {
+    return true;
+  }
+  const parts = ['tables', 'commands', 'queries', 'timers', 'permissions'] as const;
+  return (
+    rules.limits === other.limits &&
+    parts.every((part) =>
+      [...other[part]].every(([name, each]) => [rules, other.previous].some((it) => it?.[part].get(name) === each)),
+    )
+  );
+}
+
+/** Gives `act` a function that starts services, and deletes their files afterwards. */
+export async function withServices<Result>(
+  call: ClusterToolCall,
+  act: (start: (rules: Rules, at: HistoryStart) => Promise<ReplayedService>) => Promise<Result>,
+): Promise<Result> {
+  const { files } = call.platform;
+  const scratch = scratchDirectoryOf(call);
+  const services: ReplayedService[] = [];
+  const start = (rules: Rules, at: HistoryStart): Promise<ReplayedService> => {
+    const service = new ReplayedService(call, `${scratch}/${services.length}`);
+    services.push(service);
+    return service.start(rules, at);
+  };
+  const run = () => act(start);
+  // The module of the service may have set up tracing, and past calls must not reach the collector again.
+  const tracer = hasContext() ? currentTracer() : undefined;
+  try {
+    return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
+  } finally {
+    for (const service of services) {
+      service.files.close();
+    }
+    files.deleteTree(scratch);
+  }
+}
+
+export class ReplayedService {
+  readonly state: ServiceState;
+  readonly files: ReplayedFiles;
+  /** Stands in for the container. Timers and messages that the service asks for are in the log already. */
+  readonly cluster = {
+    logPosition: 0,
+    time: 0,
+    timeUnit: undefined as Cluster['timeUnit'],
+    files: undefined as unknown as Cluster['files'],
+    random: (): number => this.#random.next(this.cluster.logPosition),
+    session: (id: number): ClientSession | undefined => this.#sessions.get(id),
+    scheduleTimer: (): void => undefined,
+    cancelTimer: (): void => undefined,
+    asQuery: (): void => undefined,
+    reportFailure: (): void => undefined,
+    markRefused: (): void => undefined,
+    continueEntry: (steps: Iterator<unknown>): void => void Array.from({ [Symbol.iterator]: () => steps }),
+  } satisfies Partial<Cluster>;
+  readonly #call: ClusterToolCall;
+  readonly #random = new ClusterRandom();
+  readonly #sessions = new Map<number, ClientSession>();
+  readonly #skipPositions: ReadonlySet<number>;
+  readonly #header = new SessionMessageHeaderFlyweight();
+  #requests!: Requests;
+  #calls: PastCall[] = [];
+  #entryCount = 0;
+  readonly #listedFiles: ListedFile[] = [];
+  readonly #router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, StoredMessage>(CLUSTER_SCHEMA, {
+    ClientSession: (session) => this.#open(session.toObject()),
+    ServiceFileList: ({ lines }) => parseFileList(lines, this.#listedFiles),
+    SessionOpenEvent: (event) => this.#open(event.toObject()),
+    SessionCloseEvent: ({ clusterSessionId }) => {
+      this.#sessions.delete(clusterSessionId);
+      this.state.onSessionClose(clusterSessionId);
+    },
+    NewLeadershipTermEvent: ({ timeUnit }) => {
+      this.cluster.timeUnit = timeUnitName(timeUnit);
+      this.#requests.onNewTerm();
+    },
+    TimerEvent: ({ correlationId, timestamp }, { position }) => {
+      this.cluster.time = timestamp;
+      if (!this.#skipPositions.has(position)) {
+        this.#requests.onTimer(correlationId);
+      }
+    },
+    SessionMessageHeader: (_, entry) => this.#onMessage(entry),
+  });
+
+  constructor(call: ClusterToolCall, directory: string) {
+    const { platform, properties } = call;
+    const sources = { properties, environment: platform.host.environment };
+    this.#call = call;
+    this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
+    this.cluster.files = this.files.api;
+    this.#skipPositions = new Set(resolveSettings(containerSettings, sources).skipPositions.map(Number));
+    this.state = new ServiceState(this.files.api);
+  }
+
+  /** The rules of the current version. */
+  get rules(): Rules {
+    return this.#requests.rules;
+  }
+
+  /** @throws AgentTerminationError if the code lacks the version of the snapshot. */
+  async start(newest: Rules, { logPosition, time, readSnapshot }: HistoryStart): Promise<this> {
+    const { cluster, state } = this;
+    Object.assign(cluster, { logPosition, time });
+    if (readSnapshot !== undefined) {
+      const { label, entries, body, filesDirectory, readFile } = readSnapshot();
+      cluster.timeUnit = timeUnitName(label.timeUnit);
+      entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
+      this.files.begin(filesDirectory, this.#listedFiles, readFile);
+      await state.load(body, ({ version, outline }) => requireRules(newest, version, outline, logPosition));
+    }
+    const nothing = (): void => undefined;
+    const run = (call: Call, execute: () => Execution): Execution => {
+      const execution = execute();
+      const { resultHash } = state.scalars;
+      this.#calls.push({
+        ...call,
+        ...execution,
+        resultHash,
+        logPosition: cluster.logPosition,
+        timeMs: nowMsOf(cluster),
+      });
+      return execution;
+    };
+    const listener: RequestListener = {
+      run,
+      runTopicQuery: (_, answer) => answer(),
+      onSwitch: nothing,
+      onChange: nothing,
+      onEntryEnd: nothing,
+    };
+    this.#requests = new Requests(cluster as unknown as Cluster, state, newest, listener);
+    return this;
+  }
+
+  /** @returns the commands and timers of the entry. @throws AgentTerminationError if the code lacks a version. */
+  async apply(entry: StoredMessage): Promise<PastCall[]> {
+    const { platform, signal } = this.#call;
+    this.#calls = [];
+    this.cluster.logPosition = entry.position;
+    refuseNewerMessage(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);
+    this.#router.route(entry.buffer, entry.offset, entry.length, entry);
+    if (++this.#entryCount % ENTRIES_PER_TURN === 0) {
+      await delay(platform.scheduler, 0, signal);
+      signal.throwIfAborted();
+    }
+    return this.#calls;
+  }
+
+  #onMessage({ buffer, offset, length, position }: StoredMessage): void {
+    const { clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
+    const session = this.#sessions.get(clusterSessionId);
+    const message = decodeMessage(buffer, offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
+    this.cluster.time = timestamp;
+    if (!this.#skipPositions.has(position)) {
+      this.#requests.onMessage(session, message);
+    } else if (session !== undefined) {
+      this.#requests.onSkippedMessage(session, message);
+    }
+  }
+
+  #open(facts: ClientSessionFacts): void {
+    const session = new ClientSession({ ...facts, encodedPrincipal: facts.encodedPrincipal.slice() }, NO_EGRESS);
+    this.#sessions.set(session.id, session);
+  }
+}

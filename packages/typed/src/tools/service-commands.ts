@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `set-limit`, `hold-level` and `release-level`. The tool is a client of the typed service, through the media driver of
+ * the member, and so has its key.
+ */
+
+import { ClusterClient } from '@aeron/cluster';
+import { type ClusterToolCall, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/tool';
+import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/services/internal';
+import { transportOf } from '../client/open-client.ts';
+
+const SHORT_TERM = 'term-length=64k';
+
+export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: readonly string[]): Promise<number> {
+  const { signal } = call;
+  return withService(call, 'setLimit', async (calls) => {
+    const { memoryLimits, diskLimits, tableMemoryUsed } = await setLimit(
+      calls,
+      name,
+      size === 'default' ? null : size,
+      { signal },
+    );
+    const limits = { ...memoryLimits, tableMemoryUsed, ...diskLimits };
+    const { option } = neededHeap(memoryLimits);
+    call.print(
+      `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
+      { ...limits, heapOption: option },
+    );
+  });
+}
+
+export function holdLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
+  return withService(call, 'admin.holdLevel', async (calls) => {
+    const level = await calls.command('aeron.holdLevel', undefined, { isHeld }, { signal: call.signal });
+    const text = isHeld
+      ? `the engine level is ${level}, and stays until release-level`
+      : `engine level ${level} is no longer held. If all voters can run a higher one, it rises now, and there is no way back. \`members\` shows it`;
+    call.print(text, { level, isHeld });
+  });
+}
+
+/** @param method does the same in a program. */
+function withService(call: ClusterToolCall, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
+  const { platform, signal } = call;
+  return withNode(call, async (node) => {
+    const membership = await queryMembers(call, node);
+    const members = [...(membership?.activeMembers ?? []), ...(membership?.passiveMembers ?? [])];
+    const self = members.find(({ memberId }) => memberId === membership?.memberId);
+    if (self === undefined) {
+      return fail(call, 'timeout waiting for response from node');
+    }
+    let client: ClusterClient | undefined;
+    try {
+      client = await ClusterClient.connect({
+        aeron: node.aeron,
+        platform,
+        signal,
+        clientName: 'aeron-typed',
+        ingressChannel: `aeron:udp?${SHORT_TERM}`,
+        ingressStreamId: node.header.ingressStreamId,
+        ingressEndpoints: members.map(({ memberId, ingressEndpoint }) => `${memberId}=${ingressEndpoint}`).join(),
+        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+      });
+      const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
+      const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));
+      await use(calls);
+      return EXIT_SUCCESS;
+    } catch (error) {
+      if (error instanceof CallError) {
+        return fail(call, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);
+      }
+      if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
+        return fail(
+          call,
+          `the cluster has an authenticator, and the tool has no credentials. Call ${method} of a client`,
+        );
+      }
+      throw error;
+    } finally {
+      await client?.close();
+    }
+  });
+}

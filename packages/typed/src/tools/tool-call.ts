@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The settings of aeron-typed, and the context of its commands. */
+import { type ClusterToolCall, clusterToolSettings } from '@aeron/cluster/tool';
+import { integer, type SettingsConfig, settingsTable } from '@aeron/core/internal';
+
+/** Every setting of aeron-typed: those of cluster-tool, and one more. */
+export const typedToolSettings = settingsTable({
+  ...clusterToolSettings.rows,
+  fromPosition: integer({
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    doc: 'Begin after this log position.',
+  }),
+});
+
+export interface TypedToolCall extends ClusterToolCall {
+  readonly settings: SettingsConfig<typeof typedToolSettings>;
+}

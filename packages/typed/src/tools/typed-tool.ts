@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/** aeron-typed as a library. */
+import type { ClusterToolDependencies } from '@aeron/cluster';
+import { createToolCall, runCommand } from '@aeron/cluster/tool';
+import type { SettingsOptions } from '@aeron/core/internal';
+import { COMMANDS } from './commands.ts';
+import { type TypedToolCall, typedToolSettings } from './tool-call.ts';
+
+/** All options of a {@link TypedTool}. */
+export type TypedToolOptions = SettingsOptions<typeof typedToolSettings> & ClusterToolDependencies;
+
+/**
+ * Inspects and controls a member or a backup of a typed service on this machine. It holds no resources between calls.
+ */
+export class TypedTool {
+  readonly #call: TypedToolCall;
+
+  /** @param directory the cluster directory of the member or backup. @throws ConfigurationError for invalid options. */
+  constructor(directory: string, options: TypedToolOptions = {}) {
+    this.#call = createToolCall(directory, typedToolSettings, options);
+  }
+
+  /**
+   * Runs a command as the program `aeron-typed` does.
+   *
+   * @returns its exit status: 0 for success, and 1 if it was refused.
+   * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
+   */
+  run(command: string, ...args: readonly string[]): Promise<number> {
+    return runCommand(this.#call, COMMANDS, command, args);
+  }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the built-in commands by their rows. Everything that `applyBuiltIn` does is the same on all members. */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  type BuiltInName,
+  type CallResult,
+  type Command,
+  type Outcome,
+  resultCodecOf,
+} from '@aeron/services/internal';
+import { type Execution, reject } from '../../machine/budgets.ts';
+import { requireRoom } from '../../machine/shares.ts';
+import { ADMIN_COMMANDS } from './admin-commands.ts';
+import type { CommandHandlers } from './command-handler.ts';
+import { CONSUMER_COMMANDS } from './consumer-commands.ts';
+import { Guard } from './guard.ts';
+import { TOPIC_COMMANDS } from './topic-commands.ts';
+import type { TopicDependencies } from './topic-host.ts';
+import { UNBLOCK_COMMANDS } from './unblock-commands.ts';
+
+const HANDLERS: CommandHandlers<BuiltInCommand> = {
+  ...TOPIC_COMMANDS,
+  ...CONSUMER_COMMANDS,
+  ...ADMIN_COMMANDS,
+  ...UNBLOCK_COMMANDS,
+};
+export const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
+
+type Sent = Pick<Command, 'input' | 'idempotencyKey' | 'step'>;
+
+export function applyBuiltIn(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInCommand,
+  command: Command,
+): Execution {
+  let hasRun = false;
+  const execution = dependencies.executor.runBuiltIn(true, () => {
+    const change = prepare(dependencies, session, name, command, true);
+    hasRun = true;
+    return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
+  });
+  return { ...execution, hasRun };
+}
+
+/** Runs only the checks of a command, on the leader alone. */
+export function checkBuiltIn(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInCommand,
+  command: Sent,
+): Outcome {
+  return dependencies.executor.runBuiltIn(false, () => {
+    prepare(dependencies, session, name, command, false);
+    return PASSED;
+  }).outcome;
+}
+
+/** Checks the right for a request of the envelope, such as `setLimit`. */
+export function checkRequest(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInName,
+  isInLog: boolean,
+): Execution {
+  return dependencies.executor.runBuiltIn(isInLog, () => {
+    new Guard(dependencies, session, isInLog).requireRight(name);
+    return PASSED;
+  });
+}
+
+/** @param isInLog false before the log, where only the checks run. */
+export function prepare<Name extends BuiltInCommand>(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: Name,
+  { input, idempotencyKey, step }: Sent,
+  isInLog: boolean,
+): () => CallResult<Name> {
+  const { executor, state } = dependencies;
+  const { rules, moment } = executor;
+  if (idempotencyKey !== null || step !== undefined) {
+    reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no topic feeds it: name=${name}`);
+  }
+  const guard = new Guard(dependencies, session, isInLog);
+  const valid = guard.admit(name, input);
+  state.work.total += BUILT_IN_CALLS[name].work;
+  return HANDLERS[name](
+    {
+      guard,
+      sessionId: session.id,
+      state,
+      topics: state.topics,
+      rules,
+      moment,
+      requireRoom,
+    },
+    valid,
+  );
+}

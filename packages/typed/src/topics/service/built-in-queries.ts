@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Answers the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the
+ * log.
+ */
+
+import type { ClientSession, StandbyQuery } from '@aeron/cluster';
+import {
+  type BuiltInQuery,
+  type CallInput,
+  type CallResult,
+  encode,
+  grantKeyOf,
+  MAX_VALUE_LENGTH,
+  type Outcome,
+  type Place,
+  type ReadResult,
+  resultCodecOf,
+  type Start,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { timedInfoOf } from '../store/consumer-waits.ts';
+import { consumerOf, type Topic, topicInfo } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { Guard } from './guard.ts';
+import { inspectConsumer } from './inspect-consumer.ts';
+import { answerLengthOf, readFrom, verifyFrom } from './read-messages.ts';
+import type { TopicDependencies } from './topic-host.ts';
+import { openedOf } from './topic-settings.ts';
+import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
+
+/** The most rows of a list. The lag of each consumer may need a read from the disk. */
+const MAX_PAGE_COUNT = 100;
+/** The result of a handler whose query is answered later. */
+const WAITS = Symbol('waits');
+
+/** Who asks, and where a query can wait. At a standby the container keeps it, and asks again after the next entry. */
+export type QueryOrigin = { readonly session: ClientSession } & (
+  | { readonly at: 'leader'; readonly readers: WaitingReaders; readonly requestId: number }
+  | { readonly at: 'standby'; readonly query: StandbyQuery }
+);
+
+interface QueryCall {
+  readonly dependencies: TopicDependencies;
+  readonly topics: Topics;
+  readonly guard: Guard;
+  readonly origin: QueryOrigin;
+}
+
+type QueryHandlers = {
+  readonly [Name in BuiltInQuery]: (call: QueryCall, input: CallInput<Name>) => CallResult<Name> | typeof WAITS;
+};
+
+const HANDLERS: QueryHandlers = {
+  'aeron.topics'({ topics, guard }, page) {
+    const isListed = (topic: Topic): boolean =>
+      (topic.kind === 'messages' || topic.log.nextOffset > 0) && guard.maySee(topic);
+    return pageOf(topics.all, page, (topic) => (isListed(topic) ? topicInfo(topic) : undefined));
+  },
+
+  'aeron.topic'({ topics, guard }, { topic: name }) {
+    return openedOf(guard, topics.get(name));
+  },
+
+  'aeron.consumers'({ dependencies: { cluster, executor }, topics, guard }, input) {
+    const topic = topics.get(input.topic);
+    const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
+    return pageOf(topic.consumers, input, (each) =>
+      guard.maySeeConsumer(topic, each.name) ? timedInfoOf(topics, topic, each, nowMs) : undefined,
+    );
+  },
+
+  'aeron.inspect'({ dependencies: { cluster, executor }, topics, origin }, input) {
+    const topic = topics.get(input.topic);
+    if (origin.at === 'standby') {
+      return rejectConsumer();
+    }
+    const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
+    const maxLength = answerLengthOf(origin.session);
+    return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxLength });
+  },
+
+  'aeron.locate'({ topics, origin }, { topic: name, from }) {
+    const topic = topics.get(name);
+    const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
+    return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
+  },
+
+  'aeron.follow'({ topics, guard, origin }, { topic: name, from }) {
+    const topic = topics.get(name);
+    const audience = origin.at === 'leader' ? origin.readers.audienceOf(guard, topic) : 0;
+    return {
+      start: topics.readerOf(topic).locate(from),
+      end: topic.log.end,
+      audience,
+      isReadAlike: guard.isReadAlike(topic),
+    };
+  },
+
+  'aeron.read'({ dependencies, topics, guard, origin }, input) {
+    const { from, maxLength, only, reader, consumer, epoch } = input;
+    const topic = topics.get(input.topic);
+    const readNow = (): ReadResult =>
+      readFrom(topics.readerOf(topic), input, origin.session, guard.filterOf(topic, only, consumer));
+    if (origin.at === 'standby') {
+      return consumer === null ? readAtStandby(origin.query, topic, input, readNow) : rejectConsumer();
+    }
+    if (reader === null) {
+      return readNow();
+    }
+    origin.readers.add({ ...origin, readerId: reader, topic }, () => ({
+      call: 'aeron.read',
+      from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
+      maxLength,
+      // Only the service's own names are kept, so that a reader takes little memory.
+      only: only && [...dependencies.executor.rules.events.keys()].filter((each) => only.includes(each)),
+      consumer,
+      epoch,
+    }));
+    return WAITS;
+  },
+
+  'aeron.await'({ topics, origin }, { topic, consumer, reader }) {
+    if (origin.at === 'standby') {
+      return rejectConsumer();
+    }
+    origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => ({
+      call: 'aeron.await',
+      consumer,
+    }));
+    return WAITS;
+  },
+
+  'aeron.receive'({ topics, guard: { caller }, origin }, { topic, consumer, reader, instance, received, knowsLimit }) {
+    if (origin.at === 'standby') {
+      return rejectConsumer();
+    }
+    const wait = { call: 'aeron.receive', consumer, caller, instance, received, knowsLimit } as const;
+    origin.readers.add({ ...origin, readerId: reader, topic: topics.get(topic) }, () => wait);
+    return WAITS;
+  },
+
+  'aeron.stop'({ origin }, { reader }) {
+    if (origin.at === 'leader') {
+      origin.readers.stop(origin.session, reader);
+    }
+  },
+
+  'aeron.verify'({ topics }, { topic, offset }) {
+    return verifyFrom(topics.readerOf(topics.get(topic)), offset);
+  },
+
+  'aeron.grants'({ topics: { grants } }, page) {
+    return pageOf(new Map(grants.all().map((grant) => [grantKeyOf(grant), grant])), page, (grant) => grant);
+  },
+
+  'aeron.callers'({ topics: { holdings } }, page) {
+    const names = [holdings.topicNames, holdings.consumerNames, holdings.topicBytes, holdings.deadLetterBytes].flatMap(
+      (each) => [...each.identities],
+    );
+    return pageOf(new Map(names.map((name) => [name, name])), page, (name) => holdings.infoOf(name));
+  },
+};
+
+/** @returns undefined if the query waits, and is answered later. */
+export function answerBuiltIn<Name extends BuiltInQuery>(
+  dependencies: TopicDependencies,
+  origin: QueryOrigin,
+  name: Name,
+  input: unknown,
+): Outcome | undefined {
+  const { topics } = dependencies.state;
+  const outcome = attemptQuery(dependencies, origin.session, (guard) => {
+    const result = HANDLERS[name]({ dependencies, topics, guard, origin }, guard.admit(name, input));
+    return result === WAITS ? undefined : { code: null, result: resultCodecOf(name).pack(result) };
+  });
+  const mayBeNews = outcome?.code === 'UNKNOWN_TOPIC' || outcome?.code === 'FORBIDDEN';
+  return mayBeNews && mayCatchUp(origin) ? undefined : outcome;
+}
+
+/**
+ * A standby may lag behind the leader, from which the client can know a topic, an offset or a grant. So it waits until
+ * its state is newer than the query, before it refuses one of those.
+ */
+function mayCatchUp(origin: QueryOrigin): boolean {
+  return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;
+}
+
+function readAtStandby(
+  { ageMs, mayWait }: StandbyQuery,
+  { log }: Topic,
+  { from, reader }: CallInput<'aeron.read'>,
+  readNow: () => ReadResult,
+): ReadResult | typeof WAITS {
+  const place = placeOf(from);
+  if (place !== undefined && place.offset > log.nextOffset && ageMs > 0) {
+    return mayWait ? WAITS : { runs: [], start: place, next: place };
+  }
+  const result = readNow();
+  return mayWait && reader !== null && place?.offset === log.nextOffset ? WAITS : result;
+}
+
+function placeOf(from: Start | 'last'): Place | undefined {
+  return typeof from === 'object' && 'offset' in from ? from : undefined;
+}
+
+function rejectConsumer(): never {
+  return reject('READ_ONLY', 'a standby serves no named consumers');
+}
+
+/** The rows that follow a name, in the order of their names. @param describe returns undefined to leave an item out. */
+function pageOf<Item, Row>(
+  items: ReadonlyMap<string, Item>,
+  { after, maxLength }: CallInput<'aeron.topics'>,
+  describe: (item: Item) => Row | undefined,
+): Row[] {
+  const rows: Row[] = [];
+  let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+  for (const [, item] of [...items].filter(([name]) => name > after).sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const row = describe(item);
+    room -= row === undefined ? 0 : encode(row).length;
+    if (rows.length === MAX_PAGE_COUNT || (room < 0 && rows.length > 0)) {
+      break;
+    }
+    if (row !== undefined) {
+      rows.push(row);
+    }
+  }
+  return rows;
+}

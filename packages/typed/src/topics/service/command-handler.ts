@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The form of the handlers of built-in commands. */
+
+import type { Moment } from '@aeron/cluster/internal';
+import type { BUILT_IN_CALLS, BuiltInCommand, CallInput, CallResult, RulesInForce } from '@aeron/services/internal';
+import type { Usage } from '../../machine/shares.ts';
+import type { Topics } from '../store/topics.ts';
+import type { Guard } from './guard.ts';
+import type { TopicState } from './topic-host.ts';
+
+/** One built-in command that the guard has admitted. */
+export interface CommandCall<Name extends BuiltInCommand> {
+  readonly guard: Guard;
+  readonly sessionId: number;
+  readonly state: TopicState;
+  readonly topics: Topics;
+  readonly rules: RulesInForce;
+  readonly moment: Moment;
+  /** It takes only the pools that the row of the command names. @throws Rejection LIMIT_REACHED. */
+  readonly requireRoom: (pool: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
+}
+
+/**
+ * A handler first checks, and changes nothing. It returns the function that makes the change. Screening runs only the
+ * checks, so it can refuse before the log whatever they would refuse in it.
+ */
+export type CommandHandlers<Names extends BuiltInCommand> = {
+  readonly [Name in Names]: (call: CommandCall<Name>, input: CallInput<Name>) => () => CallResult<Name>;
+};

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A command that a topic feeds. Its step is an `aeron.commit`, with the rights and the fencing of that call, which
+ * takes effect together with the command. See ADR 274.
+ */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  type CallInput,
+  type Command,
+  type Failure,
+  type FeedStep,
+  isRefusalByService,
+} from '@aeron/services/internal';
+import { type Execution, reject } from '../../machine/budgets.ts';
+import { consumerOf } from '../store/topic.ts';
+import { checkBuiltIn, PASSED, prepare } from './built-in-commands.ts';
+import type { TopicDependencies } from './topic-host.ts';
+
+const COMMIT = 'aeron.commit';
+
+/** Runs the command if its message is the next one of its consumer. The message is done if the service has answered. */
+export function applyStep(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  step: FeedStep,
+  runCommand: () => Execution,
+): Execution {
+  let advance = undefined as (() => void) | undefined;
+  const checked = dependencies.executor.runBuiltIn(true, () => {
+    const commit = prepare(dependencies, session, COMMIT, commitOf(step), true);
+    const { offset } = consumerOf(dependencies.state.topics.get(step.topic), step.consumer);
+    if (offset !== step.from) {
+      reject('OUT_OF_ORDER', `the message is not the next one of its consumer: offset=${offset} from=${step.from}`);
+    }
+    advance = commit;
+    return PASSED;
+  });
+  if (advance === undefined) {
+    return checked;
+  }
+  const execution = runCommand();
+  const { code } = execution.outcome;
+  if (code === null || isRefusalByService(code)) {
+    advance();
+  }
+  return execution;
+}
+
+/** For screening. It leaves out the order, because the steps before this one may be on their way through the log. */
+export function refusalOfStep(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  { step }: Command,
+): Failure | undefined {
+  const outcome = step && checkBuiltIn(dependencies, session, COMMIT, commitOf(step));
+  return outcome?.code === null ? undefined : outcome;
+}
+
+function commitOf({ topic, consumer, epoch, to }: FeedStep) {
+  const input: CallInput<typeof COMMIT> = { topic, consumer, epoch, offset: to, isLast: false };
+  return { input, idempotencyKey: null };
+}

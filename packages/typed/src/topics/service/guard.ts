@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
+ * code looks at its input: in the log, in screening, and at a standby. See ADR 254.
+ */
+
+import type { ClientSession } from '@aeron/cluster';
+import { fail } from '@aeron/core/internal';
+import {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  type BuiltInName,
+  type BuiltInQuery,
+  type CallInput,
+  deadLetterTopicOf,
+  decode,
+  decodeRecord,
+  EVENTS_TOPIC,
+  fieldProblemOf,
+  type NeededRight,
+  type OpenedTopic,
+  parseTopicName,
+  TOPIC_ACTIONS,
+  type TopicName,
+  type TopicRight,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { identityOf, isMember, mayBeMember } from '../../machine/identity.ts';
+import { namesFor } from '../store/grants.ts';
+import { consumerOwnerOf, rootOf, type Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { TopicDependencies, TopicHost } from './topic-host.ts';
+
+/** Says whether a record is sent. */
+export type RecordFilter = (record: Buffer) => boolean;
+
+/** The fields of an input that say what the call is about. */
+interface Subject {
+  readonly topic?: string;
+  readonly consumer?: string | null;
+}
+
+type RoleRight = 'none' | 'member' | 'admin';
+type RightOnTopic = Exclude<NeededRight, RoleRight>;
+
+/** The rights that a service's own permission `topics` gives by itself, unless the topic has a list for them. */
+const OPENED_RIGHTS: readonly TopicRight[] = ['create', 'publish', 'read', 'consume'];
+const USUAL_RIGHTS = 'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
+
+/** The rights of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
+export class Guard {
+  readonly caller: string;
+  readonly isMember: boolean;
+  readonly #session: ClientSession;
+  readonly #host: TopicHost;
+  readonly #topics: Topics;
+  readonly #isInLog: boolean;
+
+  /** @param isInLog false on the leader alone, where a permission can't use the values of an entry. */
+  constructor({ executor, state }: TopicDependencies, session: ClientSession, isInLog: boolean) {
+    this.caller = identityOf(session);
+    this.isMember = isMember(session);
+    this.#session = session;
+    this.#host = executor;
+    this.#topics = state.topics;
+    this.#isInLog = isInLog;
+  }
+
+  /** Applies the row of the call. @returns the input. @throws Rejection INVALID_INPUT or UNKNOWN_TOPIC too. */
+  admit<Name extends BuiltInCommand | BuiltInQuery>(name: Name, input: unknown): CallInput<Name> {
+    const problem = fieldProblemOf(BUILT_IN_CALLS[name].fields, input);
+    if (problem !== undefined) {
+      reject('INVALID_INPUT', problem);
+    }
+    const valid = input as CallInput<Name> & Subject;
+    this.requireRight(name, valid);
+    return valid;
+  }
+
+  /** Demands the right that the row of the call names. The fields must have been checked. */
+  requireRight(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
+    const { right } = BUILT_IN_CALLS[name];
+    if (right === 'none' || right === 'member' || right === 'admin') {
+      if (!this.#hasRole(right)) {
+        reject('FORBIDDEN', `this call is for operators: name=${name} caller=${this.caller}. Use the key of a member`);
+      }
+      return;
+    }
+    const topicName = topic ?? fail(`a call about a topic names none: name=${name}`);
+    if (!this.#may(right, parseTopicName(topicName), consumer)) {
+      this.#refuse(right, topicName, consumer);
+    }
+  }
+
+  /** Whether the caller may see the topic in a list, and its settings. */
+  maySee(topic: Topic): boolean {
+    return this.#may('see', nameOf(topic), null);
+  }
+
+  mayManage(topic: Topic): boolean {
+    return this.#may('manage', nameOf(topic), null);
+  }
+
+  /** Reading the events needs no grant, so their consumers are shown only to the callers that may use them. */
+  maySeeConsumer(topic: Topic, consumer: string): boolean {
+    return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
+  }
+
+  ownershipOf(topic: Topic): OpenedTopic['ownership'] {
+    const { name, owner, isOwnerMember } = rootOf(topic);
+    if (isOwnerMember || owner === this.caller) {
+      return 'trusted';
+    }
+    const isVouchedFor = this.#isOpen || TOPIC_ACTIONS.some((right) => this.#isGranted(right, name));
+    return !isVouchedFor && this.#has('create', name) ? 'contested' : 'foreign';
+  }
+
+  /**
+   * A consumer passes over the events that its owner may not see. Another caller must not do that in its name.
+   *
+   * @returns undefined if the caller gets all records, so that the member need not decode them.
+   */
+  filterOf(topic: Topic, only: readonly string[] | null, consumer: string | null): RecordFilter | undefined {
+    if (rootOf(topic).kind === 'messages' || (only === null && !this.#areEventsGuarded)) {
+      return undefined;
+    }
+    return (record) => {
+      const { name, data } = decode(decodeRecord(record, 0).value) as { name: string; data?: unknown };
+      if (only !== null && !only.includes(name)) {
+        return false;
+      }
+      const isAllowed = this.#allows(name, data, true);
+      if (!isAllowed && consumer !== null && !this.#owns(topic.name, consumer)) {
+        const facts = `consumer=${consumer} caller=${this.caller}`;
+        reject('FORBIDDEN', `the caller may not see the next event of a consumer that another has made: ${facts}`);
+      }
+      return isAllowed;
+    };
+  }
+
+  /** Whether only grants, lists and the owner decide who reads the topic, and all its readers see the same. */
+  isReadAlike(topic: Topic): boolean {
+    const { events, permissions } = this.#host.rules;
+    if (rootOf(topic).kind === 'messages') {
+      return !this.#isOpen && !permissions.has('*');
+    }
+    return topic.kind !== 'deadLetters' && events.size > 0 && !this.#areEventsGuarded;
+  }
+
+  get #areEventsGuarded(): boolean {
+    const { events, permissions } = this.#host.rules;
+    return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
+  }
+
+  /** The key of a backup or a standby changes nothing, whatever it was granted. */
+  get #isReplica(): boolean {
+    return this.#session.keyRole === 'replica';
+  }
+
+  /** Whether the code of the service decides who uses topics, so that no grant is needed. */
+  get #isOpen(): boolean {
+    return this.#host.rules.permissions.has('topics');
+  }
+
+  #hasRole(right: RoleRight): boolean {
+    switch (right) {
+      case 'none':
+        return true;
+      case 'member':
+        return mayBeMember(this.#session);
+      case 'admin':
+        return !this.#isReplica && this.#allows('admin', undefined, this.isMember);
+    }
+  }
+
+  #may(right: RightOnTopic, name: TopicName, consumer: string | null): boolean {
+    if (name.rootName === EVENTS_TOPIC) {
+      return this.#mayWithEvents(right, name, consumer);
+    }
+    return this.#waysOf(right, name, consumer).some((way) => way.every((each) => this.#has(each, name.rootName)));
+  }
+
+  /** @returns the sets of rights of which the caller must have one. The first is the usual way. */
+  #waysOf(right: RightOnTopic, name: TopicName, consumer: string | null): readonly (readonly TopicRight[])[] {
+    const isDeadLetters = name.deadLettersOf !== undefined;
+    switch (right) {
+      case 'create':
+      case 'manage':
+        return [[right]];
+      case 'see':
+        return isDeadLetters ? [['read'], ['manage']] : [['read'], ['manage'], ['publish']];
+      case 'publish':
+        return isDeadLetters ? [] : [['publish']];
+      case 'read':
+      case 'consume':
+        return [consumer === null ? ['read'] : this.#rightsToUse(name, consumer)];
+      case 'delete':
+        return isDeadLetters ? [['manage'], this.#rightsToUse(name, null)] : [['manage']];
+    }
+  }
+
+  #rightsToUse(name: TopicName, consumer: string | null): readonly TopicRight[] {
+    const ownsAll = consumersAffectedBy(name, consumer).every((each) => this.#owns(each.topic, each.consumer));
+    return ownsAll ? ['read', 'consume'] : ['read', 'consume', 'share'];
+  }
+
+  /** The events have no owner and no lists. The permissions of the service decide about them. */
+  #mayWithEvents(right: RightOnTopic, name: TopicName, consumer: string | null): boolean {
+    const isDeadLetters = name.deadLettersOf !== undefined;
+    const mayUseAll = () =>
+      consumersAffectedBy(name, consumer).every((each) => this.#mayUseEventConsumer(each.topic, each.consumer));
+    switch (right) {
+      case 'create':
+      case 'publish':
+        return false;
+      case 'see':
+      case 'read':
+      case 'consume':
+        return isDeadLetters || consumer !== null ? mayUseAll() : this.#maySeeAnyEvent() || this.#hasRole('admin');
+      case 'manage':
+        return (isDeadLetters || consumer !== null) && this.#hasRole('admin');
+      case 'delete':
+        return isDeadLetters && mayUseAll();
+    }
+  }
+
+  /** The permission of an event needs its data, so the filter asks that one. */
+  #maySeeAnyEvent(): boolean {
+    const { events, permissions } = this.#host.rules;
+    return (
+      [...events.keys()].some((name) => permissions.has(name)) ||
+      (this.#allows('*', undefined, true) && events.size > 0)
+    );
+  }
+
+  #mayUseEventConsumer(topic: string, consumer: string): boolean {
+    const { events, limits } = this.#host.rules;
+    // A consumer needs a permission where it can make the commands of others fail, or where there is nothing to
+    // consume.
+    const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
+    return (
+      (!this.#isReplica && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
+    );
+  }
+
+  /** Whether the caller has one right on the topic with this name, which need not exist. */
+  #has(right: TopicRight, name: string): boolean {
+    if ((this.#isReplica && right !== 'read') || (right === 'create' && !this.#host.rules.hasTopics)) {
+      return false;
+    }
+    const isGiven = this.#isGranted(right, name) || this.#isLetIn(right, this.#topics.all.get(name));
+    return isGiven && this.#allows('topics', { action: right, topic: name }, true);
+  }
+
+  #isGranted(right: TopicRight, name: string): boolean {
+    return this.isMember || this.#topics.grants.allows(this.caller, right, name);
+  }
+
+  #isLetIn(right: TopicRight, topic: Topic | undefined): boolean {
+    const isOpened = this.#isOpen && OPENED_RIGHTS.includes(right);
+    if (topic === undefined || right === 'create') {
+      return isOpened;
+    }
+    const list = topic.settings.access[right];
+    // What a member has created belongs to the members, even if a client has the same name, or also has none.
+    const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
+    return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isOpened);
+  }
+
+  /** A name that nobody has taken counts as the caller's own. */
+  #owns(topicName: string, consumer: string): boolean {
+    const topic = this.#topics.all.get(topicName);
+    return topic === undefined || (consumerOwnerOf(topic, consumer) ?? this.caller) === this.caller;
+  }
+
+  #allows(name: string, value: unknown, fallback: boolean): boolean {
+    return this.#host.allows(this.caller, { name, value, fallback }, this.#isInLog);
+  }
+
+  /** Only a caller that may create a topic learns here that it does not exist. */
+  #refuse(right: RightOnTopic, topic: string, consumer: string | null): never {
+    const name = parseTopicName(topic);
+    if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
+      reject('UNKNOWN_TOPIC', `there is no such topic: topic=${topic}`);
+    }
+    const facts = `action=${right} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
+    return reject('FORBIDDEN', `the caller may not do this: ${facts}. ${this.#adviceFor(right, name, consumer)}`);
+  }
+
+  /** It must not tell a caller whether a topic or a consumer exists that it may not see. */
+  #adviceFor(right: RightOnTopic, name: TopicName, consumer: string | null): string {
+    const { rootName } = name;
+    const [way] = this.#waysOf(right, name, consumer);
+    if (way === undefined || (rootName === EVENTS_TOPIC && right === 'publish')) {
+      return 'Only the cluster writes events and dead letters';
+    }
+    if (this.#isReplica && way.some((each) => each !== 'read')) {
+      return 'The key of a replica changes nothing. Use a key with the role client';
+    }
+    if (rootName === EVENTS_TOPIC) {
+      return "The permissions 'consumers' and 'admin' of the service decide that, and '*' decides who may read";
+    }
+    if (!this.#host.rules.hasTopics) {
+      return 'This service has no topics besides its events';
+    }
+    const mayRead = this.#has('read', rootName);
+    const lacking = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
+    if (lacking.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
+      return 'A permission in the code of the service forbids it';
+    }
+    if (this.caller === '') {
+      return 'A caller needs a key or a principal before it can get a grant';
+    }
+    const adviceOf = (rights: string) =>
+      `An operator allows it with: aeron-topics grant ${this.caller} ${rights} ${rootName}`;
+    if (this.#isReplica) {
+      return `The key of a replica can only read. ${adviceOf('read')}`;
+    }
+    if (right === 'see') {
+      return `${adviceOf('RIGHTS')}. ${USUAL_RIGHTS}`;
+    }
+    return `${adviceOf(lacking.join())}${lacking.includes('share') ? '. That covers all consumers of the topic' : ''}`;
+  }
+}
+
+function nameOf(topic: Topic): TopicName {
+  return { rootName: rootOf(topic).name, deadLettersOf: topic.kind === 'deadLetters' ? topic.consumerName : undefined };
+}
+
+/** A call about dead letters affects their consumer too, because they count for the share of its owner. */
+function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
+  const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);
+  return [
+    ...(deadLettersOf === undefined ? [] : [{ topic: rootName, consumer: deadLettersOf }]),
+    ...(consumer === null ? [] : [{ topic, consumer }]),
+  ];
+}

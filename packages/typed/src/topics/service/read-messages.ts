@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Puts messages into answers. Only the member that answers does this, so it may read its disk. */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  type CallInput,
+  type Damage,
+  decodeRecord,
+  MAX_VALUE_LENGTH,
+  type Outcome,
+  type Place,
+  READ_RESULT,
+  type ReadResult,
+  RUN_LENGTH,
+  type Run,
+  type Verified,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import type { MessagePlace } from '../store/deliveries.ts';
+import type { Batch } from '../store/segment-format.ts';
+import type { TopicReader } from '../store/topic-reader.ts';
+import type { RecordFilter } from './guard.ts';
+
+/** The longest message at the shortest term length. It applies while a new leader opens its stream to a client. */
+const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
+/** The most that one read passes over because of its filter. */
+const MAX_SKIPPED_COUNT = 2000;
+const MAX_SKIPPED_LENGTH = 1024 ** 2;
+/** The most that one lease or one step of a verification reads from the disk. */
+export const MAX_READ_LENGTH = 4 * 1024 ** 2;
+/** So many fit the shortest answer. */
+const MAX_DAMAGE_COUNT = 8;
+
+/** The bytes of records in one answer. Half of a message is left for its fields. */
+export function answerLengthOf(session: ClientSession): number {
+  return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
+}
+
+/** The answer to a read that has found nothing new. */
+export function nothingAt(place: Place): Outcome {
+  return { code: null, result: READ_RESULT.pack({ runs: [], start: place, next: place }) };
+}
+
+/**
+ * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
+ * filter has refused all that it has seen. It ends before damage, so the next read gets that error.
+ */
+export function readFrom(
+  reader: TopicReader,
+  { from, maxLength, consumer }: Pick<CallInput<'aeron.read'>, 'from' | 'maxLength' | 'consumer'>,
+  session: ClientSession,
+  filter: RecordFilter | undefined,
+): ReadResult {
+  const { log } = reader.topic;
+  if (from === 'last') {
+    return lastOf(reader, filter);
+  }
+  const start = reader.locate(from, consumer);
+  const runs: Run[] = [];
+  let next: Place = start;
+  let room = Math.min(maxLength, answerLengthOf(session));
+  let skippedCount = 0;
+  let skippedLength = 0;
+  while (next.offset < log.nextOffset) {
+    const loss = log.lossAt(next.offset);
+    if (loss !== undefined) {
+      next = { offset: loss.nextOffset, fingerprint: loss.fingerprint };
+      continue;
+    }
+    const batch = next === start ? reader.requireBatchAt(next.offset) : reader.batchAt(next.offset);
+    if (batch === undefined) {
+      break;
+    }
+    // Without a filter, a run is as long as there is room. With one, it is a single record.
+    for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
+      const end = filter === undefined ? endWithin(batch, first, room - RUN_LENGTH) : first + 1;
+      const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
+      const isLong = RUN_LENGTH + records.length > room && runs.length > 0;
+      if (isLong || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+        return { runs, start, next };
+      }
+      if (filter?.(records) === false) {
+        skippedCount++;
+        skippedLength += records.length;
+      } else {
+        room -= RUN_LENGTH + records.length;
+        runs.push({ offset: first, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records });
+      }
+      next = { offset: end, fingerprint: batch.fingerprint };
+    }
+  }
+  return { runs, start, next };
+}
+
+/** The end of the records from `first` on that fit the room, but at least of one. */
+function endWithin(batch: Batch, first: number, room: number): number {
+  const limit = batch.startOf(first) + room;
+  let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
+  while (end < batch.nextOffset && batch.startOf(end + 1) <= limit) {
+    end++;
+  }
+  return end;
+}
+
+/** The newest message that the filter lets through. @throws Rejection LIMIT_REACHED if it refuses too many. */
+function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
+  const { log, name } = reader.topic;
+  const next = log.end;
+  let skippedCount = 0;
+  let skippedLength = 0;
+  for (let offset = log.nextOffset - 1; offset >= log.firstOffset; offset--) {
+    const loss = log.lossAt(offset);
+    if (loss !== undefined) {
+      offset = loss.firstOffset;
+      continue;
+    }
+    const batch = reader.requireBatchAt(offset);
+    const record = batch.recordAt(offset);
+    if (filter?.(record) !== false) {
+      return {
+        runs: [{ offset, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records: record }],
+        start: reader.placeAt(offset),
+        next,
+      };
+    }
+    skippedLength += record.length;
+    if (++skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+      reject('LIMIT_REACHED', `the caller sees none of the newest ${skippedCount} events: topic=${name}`);
+    }
+  }
+  return { runs: [], start: next, next };
+}
+
+/** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
+export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace, 'offset' | 'isSentBack'>) {
+  const record = batch.recordAt(offset);
+  if (!isSentBack) {
+    return { offset, timeMs: batch.timeMs, record };
+  }
+  const { headers } = decodeRecord(record, 0);
+  return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
+}
+
+/** One step through the files of a topic, also through the part that retention has cut off but not freed. */
+export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
+  const { log } = reader.topic;
+  if (firstOffset === null) {
+    reader.askAgain(); // an operator may have mended another member since it was last asked
+    return { damage: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
+  }
+  const damage: Damage[] = [];
+  let nextOffset = Math.max(firstOffset, log.segments[0]?.firstOffset ?? log.nextOffset);
+  while (nextOffset < log.nextOffset && reader.readLength < MAX_READ_LENGTH && damage.length < MAX_DAMAGE_COUNT) {
+    const block = reader.verifyBlockAt(nextOffset);
+    damage.push(...block.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
+    nextOffset = block.nextOffset;
+  }
+  // A damaged index has no offsets, so the next step could not begin with it.
+  const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;
+  return {
+    damage: damage.slice(0, count),
+    nextOffset: damage[count]?.firstOffset ?? nextOffset,
+    firstOffset: log.firstOffset,
+    endOffset: log.nextOffset,
+  };
+}

@@ -1,0 +1,412 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Joins the pure rules of a shared consumer with its topic: where its next messages come from, its dead letters, its
+ * share of memory, and its timer. It runs on all members, and reads no file. See ADR 268 and ADR 262.
+ */
+
+import { DISK_OK, type Moment } from '@aeron/cluster/internal';
+import { mix } from '@aeron/core/internal';
+import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/services/internal';
+import type { Work } from '../../machine/budgets.ts';
+import { type Circumstances, type Dying, IS_SENT_BACK, type MessagePlace } from '../store/deliveries.ts';
+import { handOut, type Supply } from '../store/hand-out.ts';
+import { NONE, ROW_LENGTH } from '../store/message-table.ts';
+import type { NoteSubject } from '../store/note-queue.ts';
+import { OUTLINED_LENGTH, type Outline } from '../store/outline.ts';
+import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
+import { BLOCK_LENGTH } from '../store/segment-format.ts';
+import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { Instance, Lease } from '../store/workers.ts';
+import type { CommandCall } from './command-handler.ts';
+import type { TopicDependencies } from './topic-host.ts';
+
+/** The work of looking at one message, and of reading a block. One entry stops at the limit. */
+const MESSAGE_WORK = 16;
+const BLOCK_WORK = 4096;
+const WORK_LIMIT = 128 * BLOCK_WORK;
+/** Letters that fail again may exceed a full share by this factor, or one of them would keep all from being freed. */
+const SENT_BACK_ALLOWANCE = 1.2;
+/** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
+export const AHEAD_LENGTH = 4 * 1024 ** 2;
+
+/** Where the next messages of a consumer come from. Dead letters that were sent back come first. */
+export interface Source {
+  readonly topic: Topic;
+  readonly outline: Outline;
+  readonly endOffset: number;
+}
+
+/** What the leader has read for a shared consumer. */
+export interface WorkNote {
+  readonly outline: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
+  readonly letters: readonly LetterPart[];
+}
+
+/** A part of the record of a dying message. */
+export interface LetterPart {
+  readonly topicId: number;
+  readonly offset: number;
+  readonly start: number;
+  /** Null if the leader can't read the message. */
+  readonly found: { readonly originOffset: number; readonly timeMs: number; readonly bytes: Uint8Array } | null;
+}
+
+export function sourceOf({ dead, deadOffset, outline, deadOutline }: SharedConsumer): Source {
+  return deadOffset < dead.sentBackOffset
+    ? { topic: dead, outline: deadOutline, endOffset: dead.sentBackOffset }
+    : { topic: dead.root, outline, endOffset: dead.root.log.nextOffset };
+}
+
+/** The topic that has a message. */
+export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<MessagePlace, 'isSentBack'>): Topic {
+  return isSentBack ? dead : dead.root;
+}
+
+/** Whether neither retention nor an operator has taken the message away. */
+export function isStored({ log }: Topic, offset: number): boolean {
+  const { firstOffset, losses } = log.scalars;
+  return offset >= firstOffset && (losses.length === 0 || log.lossAt(offset) === undefined);
+}
+
+/** The number of messages that the next notes should describe. */
+export function wantedCountOf({ holdings }: Topics, consumer: SharedConsumer): number {
+  const { topic, outline, endOffset } = sourceOf(consumer);
+  if (outline.nextOffset >= endOffset || outline.recordsLength >= AHEAD_LENGTH / 2) {
+    return 0;
+  }
+  const limit = holdings.outlineLimitOf(consumer);
+  return outline.count <= limit / 2 && isStored(topic, outline.nextOffset)
+    ? Math.min(limit - outline.count, endOffset - outline.nextOffset)
+    : 0;
+}
+
+export function letterStartOf({ letter }: SharedConsumer, { id }: Dying): number {
+  return letter?.id === id ? letter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
+}
+
+export function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
+  return { owner, topic: dead.root.name, consumer: name };
+}
+
+/**
+ * Call it at the end of each entry that has left something in `dueWork`. This is the only place where messages are
+ * handed out, so the entry that publishes a message also assigns it.
+ */
+export function serveWorkers({ executor: { moment, rules }, state }: TopicDependencies): void {
+  const { dueWork } = state.topics;
+  const share = 1 / dueWork.size;
+  // Progress can let retention delete, which adds consumers again.
+  for (const consumer of dueWork) {
+    dueWork.delete(consumer);
+    new SharedWork({ state, moment, rules }, consumer, share).serve();
+  }
+}
+
+/** What one entry of the log does with one shared consumer. */
+export class SharedWork implements Supply {
+  readonly nowMs: number;
+  unseenCount = 0;
+  readonly #topics: Topics;
+  readonly #topic: RootTopic;
+  readonly #dead: DeadLetters;
+  readonly #consumer: SharedConsumer;
+  readonly #moment: Moment;
+  readonly #work: Work;
+  readonly #workEnd: number;
+  readonly #deadLetterDiskLength: number;
+  #source: Source;
+  /** The blocks for one message of the topic, if all had the same length. */
+  readonly #blockRatio: number;
+
+  /** @param workShare the part of one entry's work that this consumer gets. */
+  constructor(
+    { state, moment, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'moment' | 'rules'>,
+    consumer: SharedConsumer,
+    workShare = 1,
+  ) {
+    const { dead } = consumer;
+    this.nowMs = moment.nowMs;
+    this.#topics = state.topics;
+    this.#topic = dead.root;
+    this.#dead = dead;
+    this.#consumer = consumer;
+    this.#moment = moment;
+    this.#work = state.work;
+    this.#workEnd = state.work.total + Math.floor(workShare * WORK_LIMIT);
+    this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
+    this.#source = sourceOf(consumer);
+    this.#blockRatio = blockRatioOf(dead.root);
+  }
+
+  get #circumstances(): Circumstances {
+    const consumer = this.#consumer;
+    return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.holdings.isScarce(consumer) };
+  }
+
+  /** Applies the report of a worker. That needs no instance, because it may come from one that was thought lost. */
+  take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
+    const { deliveries } = this.#consumer;
+    const { workers, scalars } = deliveries;
+    const lost = deliveries.settle(input, this.#circumstances);
+    const instance = workers.find(input.instance, caller);
+    const expired = scalars.untold;
+    scalars.untold = null;
+    if (instance !== undefined) {
+      workers.onTake(instance, input, sessionId, this.nowMs);
+      if (instance.isStopping && instance.unreceived !== undefined) {
+        // The lease may also list ids that it has lost, but not after a snapshot.
+        deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
+      }
+      workers.review(instance);
+    }
+    this.#topics.dueWork.add(this.#consumer);
+    return { lost, expired };
+  }
+
+  /** Moves the consumer past what is missing at once, because the result of the command depends on that. */
+  onMove(): void {
+    this.#skipMissing();
+    this.#topics.dueWork.add(this.#consumer);
+  }
+
+  /**
+   * The consumer may have changed since the leader has read this. What no longer fits is left out.
+   *
+   * @returns false at a damaged message, where asking again would never end. The next take asks.
+   */
+  onNote({ outline: described, letters }: WorkNote): boolean {
+    const consumer = this.#consumer;
+    const { holdings } = this.#topics;
+    const { topic, outline, endOffset } = this.#source;
+    const fits = described?.topicId === topic.log.scalars.topicId && described.offset === outline.nextOffset;
+    if (fits) {
+      const count = Math.min(holdings.outlineLimitOf(consumer) - outline.count, endOffset - outline.nextOffset);
+      outline.add(described.rows.subarray(0, OUTLINED_LENGTH * Math.max(0, count)));
+      holdings.recountConsumer(consumer);
+    }
+    for (const part of letters) {
+      this.#onLetterPart(part);
+    }
+    return !fits || described.rows.length > 0;
+  }
+
+  evictWorkers(isMeant: (instance: Instance) => boolean): void {
+    const { deliveries } = this.#consumer;
+    for (const instance of deliveries.workers.instances.values()) {
+      if (isMeant(instance)) {
+        deliveries.evict(instance, this.#circumstances);
+        this.#topics.dueWork.add(this.#consumer);
+      }
+    }
+  }
+
+  /** Ends the leases that are over. */
+  expire(): void {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    const circumstances = this.#circumstances;
+    consumer.dueMs = null;
+    for (const instance of deliveries.workers.instances.values()) {
+      const mayGoOn = this.#work.total <= this.#workEnd;
+      this.#work.total += 1 + (mayGoOn && instance.untilMs <= this.nowMs ? MESSAGE_WORK * instance.heldCount : 0);
+      this.#wakeAt(mayGoOn ? deliveries.expire(instance, circumstances) : this.nowMs);
+    }
+    this.#topics.dueWork.add(consumer);
+  }
+
+  /** Hands out what can be handed out, and brings all that follows from the state of the consumer up to date. */
+  serve(mayReadOn = true): void {
+    const consumer = this.#consumer;
+    const topics = this.#topics;
+    const { deliveries } = consumer;
+    const { scalars, workers } = deliveries;
+    if (!deliveries.sweep(this.#topic.log.firstOffset, this.nowMs, () => this.mayGoOn())) {
+      this.#wakeAt(this.nowMs);
+    }
+    this.#nextToBury();
+    scalars.isReset &&= deliveries.table.count > 0;
+    this.#skipMissing();
+    topics.holdings.recountConsumer(consumer);
+    if (workers.open.size > 0 && topics.holdings.mayLease(consumer) && !scalars.isReset) {
+      this.#findUnseen();
+      handOut(deliveries, this);
+      this.#skipMissing();
+    }
+    // Without a credit, the end of a wait changes nothing. A take looks again.
+    for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
+      this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
+    }
+    if (scalars.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+      this.#onLettersDone();
+    }
+    deliveries.table.shrink();
+    topics.holdings.recountConsumer(consumer);
+    const { outline, endOffset } = sourceOf(consumer);
+    consumer.isAtLimit = outline.offset < endOffset && topics.holdings.roomLengthOf(consumer) < ROW_LENGTH;
+    topics.onProgress(this.#topic, this.nowMs);
+    if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
+      topics.notes.ask(subjectOf(consumer));
+    }
+  }
+
+  takeIn(): number {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    const { topic, outline } = this.#source;
+    const { offset } = outline;
+    const isSentBack = topic === this.#dead;
+    const row = deliveries.add(offset, outline.keyHash, outline.length, isSentBack);
+    deliveries.table.columns.mark[row] = outline.dueMs;
+    outline.shift();
+    if (isSentBack) {
+      consumer.deadOffset = offset + 1;
+    } else {
+      consumer.offset = offset + 1;
+    }
+    if (--this.unseenCount === 0 && isSentBack) {
+      this.#topics.holdings.recountConsumer(consumer);
+      this.#findUnseen();
+    }
+    // An operator has given it up since it was described.
+    if (!isStored(topic, offset)) {
+      deliveries.end(row, this.nowMs);
+      return NONE;
+    }
+    return row;
+  }
+
+  keeps(row: number): boolean {
+    const { deliveries } = this.#consumer;
+    const { offset, flags } = deliveries.table.columns;
+    const home = flags[row] & IS_SENT_BACK ? this.#dead : this.#topic;
+    if (isStored(home, offset[row])) {
+      return true;
+    }
+    // Otherwise somebody has deleted the dead letters, or an operator has given it up.
+    if ((home === this.#topic || inheritedAgeOf(home) !== null) && offset[row] < home.log.firstOffset) {
+      deliveries.drop(row, this.nowMs);
+    } else {
+      deliveries.end(row, this.nowMs);
+    }
+    return false;
+  }
+
+  blockOf(offset: number, isSentBack: boolean): number {
+    return isSentBack ? -1 - Math.floor(offset * blockRatioOf(this.#dead)) : Math.floor(offset * this.#blockRatio);
+  }
+
+  mayGoOn(): boolean {
+    this.#work.total += MESSAGE_WORK;
+    return this.#work.total < this.#workEnd;
+  }
+
+  nextLease(): number {
+    return this.#topics.nextToken(this.nowMs);
+  }
+
+  onLease({ number, instance, ids, untilMs }: Lease, blockCount: number): void {
+    const { scalars } = this.#topics;
+    // The members can't compare the answer, because only the leader has it.
+    scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
+    this.#work.total += BLOCK_WORK * blockCount;
+    this.#wakeAt(untilMs);
+  }
+
+  /** Counts the messages that are described, have not been deleted, and fit the memory. */
+  #findUnseen(): void {
+    const consumer = this.#consumer;
+    this.#source = sourceOf(consumer);
+    const { topic, outline } = this.#source;
+    const roomCount = Math.max(0, Math.floor(this.#topics.holdings.roomLengthOf(consumer) / ROW_LENGTH));
+    this.unseenCount = outline.offset < topic.log.firstOffset ? 0 : Math.min(outline.count, roomCount);
+  }
+
+  /** Passes over dead letters that were deleted, and over all that an operator has given up. */
+  #skipMissing(): void {
+    const consumer = this.#consumer;
+    const { log, sentBackOffset } = this.#dead;
+    const deletedCount = Math.min(log.firstOffset, sentBackOffset) - consumer.deadOffset;
+    if (deletedCount > 0 && inheritedAgeOf(this.#dead) !== null) {
+      consumer.deliveries.countExpired(consumer.deadOffset, deletedCount);
+    }
+    consumer.offset = this.#topic.log.skipLost(consumer.offset);
+    consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), sentBackOffset);
+    consumer.outline.moveTo(consumer.offset);
+    consumer.deadOutline.moveTo(consumer.deadOffset);
+  }
+
+  /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
+  #onLettersDone(): void {
+    const dead = this.#dead;
+    const { used, limit } = this.#topics.holdings.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
+    dead.doneOffset = this.#consumer.deadOffset;
+    const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
+    this.#topics.deleteBefore(dead, endOffset, this.nowMs);
+  }
+
+  /** @returns the oldest dying message, after those that can't become dead letters have left that state. */
+  #nextToBury(): Dying | undefined {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    for (const dying of deliveries.dying.values()) {
+      if (!this.keeps(deliveries.table.find(dying.id))) {
+        continue;
+      }
+      if (this.#hasRoomToBury(dying)) {
+        consumer.letter = consumer.letter?.id === dying.id ? consumer.letter : null;
+        return dying;
+      }
+      deliveries.keep(dying, this.#circumstances);
+    }
+    consumer.letter = null;
+    return undefined;
+  }
+
+  #onLetterPart({ topicId, offset, start, found }: LetterPart): void {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    const dying = this.#nextToBury();
+    const isSameMessage = dying?.offset === offset && homeOf(consumer, dying).log.scalars.topicId === topicId;
+    if (!isSameMessage || start !== letterStartOf(consumer, dying)) {
+      return;
+    }
+    const parts = consumer.letter?.parts ?? [];
+    consumer.letter = null;
+    if (found === null) {
+      deliveries.keep(dying, this.#circumstances);
+    } else if (start + found.bytes.length < dying.length) {
+      consumer.letter = { id: dying.id, parts: [...parts, new Uint8Array(found.bytes)] };
+    } else {
+      const letter = withOwnHeaders(Buffer.concat([...parts, found.bytes]), {
+        'aeron-offset': String(found.originOffset),
+        'aeron-time-ms': String(found.timeMs),
+        'aeron-deliveries': String(dying.deliveryCount),
+        'aeron-reason': dying.reason,
+        'aeron-error': dying.error,
+      });
+      this.#topics.append(this.#dead, letter, 1, this.#moment);
+      deliveries.end(deliveries.table.find(dying.id), this.nowMs);
+    }
+  }
+
+  #hasRoomToBury({ isSentBack }: Dying): boolean {
+    const dead = this.#dead;
+    // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
+    const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
+    const limit = this.#deadLetterDiskLength * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
+    const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, limit);
+    return this.#topics.scalars.diskLevel === DISK_OK && !isShareFull && (hasAllowance || !isTopicFull(dead));
+  }
+
+  #wakeAt(dueMs: number): void {
+    if (dueMs < (this.#consumer.dueMs ?? Number.POSITIVE_INFINITY)) {
+      this.#consumer.dueMs = dueMs;
+      this.#topics.wakeAt(dueMs);
+    }
+  }
+}
+
+function blockRatioOf({ log }: Topic): number {
+  return log.length / Math.max(1, log.nextOffset - (log.segments[0]?.firstOffset ?? 0)) / BLOCK_LENGTH;
+}

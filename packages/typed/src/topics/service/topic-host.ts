@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the engine of topics needs from the typed service in which it runs. */
+
+import type { Cluster } from '@aeron/cluster';
+import type { Moment } from '@aeron/cluster/internal';
+import type { RulesInForce } from '@aeron/services/internal';
+import type { Execution, Work } from '../../machine/budgets.ts';
+import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
+import type { Replies } from '../../machine/replies.ts';
+import type { Topics } from '../store/topics.ts';
+
+/** A question to a permission that the service has declared with `allow`. */
+export interface PermissionQuestion {
+  readonly name: string;
+  readonly value: unknown;
+  /** The answer if the name has no permission of its own. */
+  readonly fallback: boolean;
+}
+
+/** One version of the service. `isInLog` is false on the leader alone, where nothing replicated may change. */
+export interface TopicHost {
+  readonly rules: RulesInForce;
+  readonly moment: Moment;
+  /** Runs a built-in call, and turns what it throws into its outcome. */
+  runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
+  /** Call it within `runBuiltIn`. The permission gets a frozen copy of the value. */
+  allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean;
+}
+
+/** The part of the replicated state that built-in calls change. */
+export interface TopicState {
+  readonly topics: Topics;
+  readonly keys: IdempotencyKeys;
+  readonly work: Work;
+  readonly callers: { forget(identity: string): void };
+}
+
+export interface TopicDependencies {
+  readonly cluster: Cluster;
+  readonly replies: Replies;
+  readonly state: TopicState;
+  /** That of the current version. */
+  readonly executor: TopicHost;
+}

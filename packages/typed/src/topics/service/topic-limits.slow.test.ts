@@ -1,0 +1,681 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a client that writes its own requests can make a topic server spend. */
+
+import { outlineOf } from '@aeron/services/definition/rules';
+import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  isBuiltInCommand,
+  isBuiltInQuery,
+} from '@aeron/services/wire/built-in-calls';
+import { decode, encode } from '@aeron/services/wire/encoding';
+import { decodeAnswer, SET_LIMIT } from '@aeron/services/wire/envelope';
+import { POOL_NAMES } from '@aeron/services/wire/pools';
+import { encodeRecord } from '@aeron/services/wire/records';
+import * as v from 'valibot';
+import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
+import { TestWorker } from '../../service/fixtures/test-worker.ts';
+import { emptyLossOf, valid } from '../../service/fixtures/valid-inputs.ts';
+import { Requests } from '../../service/requests.ts';
+import { ServiceState } from '../../state/service-state.ts';
+import { memoryFiles } from '../store/fixtures/memory-files.ts';
+import { consumerInfo, deadLetterCountOf, sharedConsumerOf } from '../store/topic.ts';
+import { TOPICS_TIMER_ID } from './topic-timer.ts';
+import { shownConsumers, shownTopics } from './topic-usage.ts';
+
+const MIB = 1024 ** 2;
+/** These give topics a limit of 8 MiB, and dead letters one of 4 MiB. */
+const DISK_LENGTH = 40 * MIB;
+const RESERVE_LENGTH = 16 * MIB;
+const OF = { topic: 't', consumer: 'c' };
+const ORIGIN = { instance: 1, host: '', pid: 1 };
+const JOIN = { from: 'start', ...ORIGIN, maxDeliveries: 1, backoffMs: 0, maxBackoffMs: 0 };
+const READ = { topic: 't', from: 'now', maxLength: 100, only: null, reader: 1, consumer: null, epoch: 0 };
+const server = defineService({ version: 1, topics: true });
+
+const range = (count: number): number[] => [...Array(count).keys()];
+const recordOf = (length: number, id?: string): Buffer =>
+  encodeRecord({ key: undefined, id, headers: {}, value: new Uint8Array(length), isPacked: false });
+
+function start(
+  { rules }: Definition = server.allow('topics', () => true),
+  diskLength = DISK_LENGTH,
+  reserveLength = RESERVE_LENGTH,
+) {
+  const answers: unknown[][] = [];
+  const notes: Buffer[] = [];
+  const sessions = new Map<string, never>();
+  const sessionOf = (name: string): never => {
+    const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
+    const facts = {
+      id: sessions.size,
+      responseChannel: 'aeron:ipc',
+      encodedPrincipal: Buffer.from(name),
+      maxMessageLength: MIB,
+      send,
+    };
+    return (sessions.get(name) ?? sessions.set(name, facts as never).get(name)) as never;
+  };
+  const nothing = (): void => undefined;
+  const cluster = {
+    time: 1e12,
+    logPosition: 0,
+    markRefused: nothing,
+    aeron: { platform: { clock: { nanoTime: () => 0 } } },
+    scheduleTimer: nothing,
+    maxOfferLength: 16_352,
+    offerOwn: (note: Uint8Array) => notes.push(Buffer.from(note)),
+    asQuery: (act: () => void) => act(),
+  };
+  const files = new Map<string, Buffer>();
+  const state = new ServiceState(memoryFiles(files));
+  const listener = { onSwitch: nothing, onChange: nothing, onEntryEnd: nothing };
+  const requests = new Requests(cluster as never, state, rules, {
+    ...listener,
+    run: (_, execute) => execute(),
+    runTopicQuery: (_, answer) => answer(),
+  });
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
+  const logNotes = (): void => {
+    for (let note = notes.shift(); note !== undefined; note = notes.shift()) {
+      requests.onMessage(undefined, decode(note));
+    }
+  };
+  const send = (name: string, message: unknown): unknown[] => {
+    const { length } = answers;
+    requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
+    logNotes();
+    return answers.splice(length, 1)[0] as unknown[];
+  };
+  let id = 1;
+  const callerOf = (name: string) => {
+    const callerId = send(name, [0, 0, 1, 7])[2];
+    const command = (call: string, input: unknown) => [1, id, callerId, 7, id++, null, call, input];
+    const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
+    const attempt = (call: string, input: unknown) => {
+      const { length } = answers;
+      if (isBuiltInQuery(call)) {
+        ask(name, call, input);
+      }
+      return decodeAnswer(isBuiltInQuery(call) ? answers.splice(length)[0] : send(name, command(call, input)))?.outcome;
+    };
+    const worker = new TestWorker(attempt, { ...OF, leaseMs: 1e6 });
+    const take = worker.take.bind(worker);
+    /** Takes all that it gets, and keeps it. @returns the number of messages. */
+    const holdAll = (of: object): number => {
+      const { length } = take({ ...of, count: 1000 }).messages;
+      return length === 0 ? 0 : length + holdAll(of);
+    };
+    /** Lets each message that it gets fail. */
+    const failAll = (of: object): void => {
+      for (let { messages } = take({ ...of }); messages.length > 0; ) {
+        messages = take({ ...of, failed: messages }).messages;
+      }
+    };
+    /** @returns how many messages of 100 KB the topic has taken before it refused one; at most 200. */
+    const fill = (topic: string): number =>
+      range(200).filter(() => codeOf('aeron.publish', { topic, records: recordOf(100_000) }) === null).length;
+    return { command, codeOf, take, holdAll, failAll, fill, worker };
+  };
+  const ask = (name: string, call: string, input: unknown) => requests.onQuery(sessionOf(name), [2, id++, call, input]);
+  /** Lets time pass, with the timer of the topics. @returns the number of entries that the timer has added. */
+  const advance = (durationMs: number): number => {
+    const endMs = cluster.time + durationMs;
+    let entryCount = 0;
+    for (let dueMs = state.scalars.topicTimerMs; dueMs !== null && dueMs <= endMs; dueMs = state.scalars.topicTimerMs) {
+      cluster.time = dueMs;
+      requests.onTimer(TOPICS_TIMER_ID);
+      logNotes();
+      entryCount++;
+    }
+    cluster.time = endMs;
+    return entryCount;
+  };
+  return { advance, callerOf, send, ask, sessionOf, requests, state, cluster, files, answers };
+}
+
+it('ids count for their publisher, end with their window, and go with the topic', () => {
+  const { callerOf, send, state, cluster } = start();
+  send('member', [6, 1, 'keyMemoryLength', MIB]);
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  let count = 0;
+  const publish = (caller: typeof eve, topic: string) =>
+    caller.codeOf('aeron.publish', {
+      topic,
+      records: Buffer.concat(range(100).map(() => recordOf(0, `${count++}`.padEnd(255)))),
+    });
+  for (const topic of ['a', 'b', 'c']) {
+    eve.codeOf('aeron.create', { topic, settings: { duplicateWindowMs: 1e12 } });
+    expect(range(50).map(() => publish(eve, topic))).toContain('LIMIT_REACHED');
+  }
+  ann.codeOf('aeron.create', { topic: 'own', settings: {} });
+  expect([publish(ann, 'own'), state.keys.shares.usage(MIB).used < 1.1 * MIB]).toEqual([null, true]);
+  cluster.time += 121_000;
+  eve.codeOf('aeron.delete', { topic: 'a' });
+  expect(state.keys.shares.usage(MIB).used).toBe(0);
+});
+
+it('a list begins only a few commands that look at all topics, but every publish, and none out of order', () => {
+  const { callerOf, send, answers } = start();
+  const { command, codeOf } = callerOf('eve');
+  codeOf('aeron.create', { topic: 't', settings: {} });
+  const publish = () => command('aeron.publish', { topic: 't', records: recordOf(0) });
+  /** Its client still waits for all answers. */
+  const pending = (fields: unknown[]) => fields.map((field, index) => (index === 4 ? 0 : field));
+  const late = publish();
+  const list = [...range(50).map(() => command('aeron.configure', { topic: 't', settings: {} })), publish()];
+  const codes = ([send('eve', list.map(pending)), ...answers.splice(0)].flat() as unknown[][]).map(([, code]) => code);
+  expect(codes).toEqual([...Array(40).fill(null), ...Array(10).fill('NOT_STARTED'), null]);
+  expect(send('eve', pending(late))[1]).toBe('OUT_OF_ORDER');
+});
+
+it('dead letters have a limit, at which a message stays with its consumer', () => {
+  const { callerOf, files, send, state } = start();
+  send('member', [SET_LIMIT, 1, 'deadLetterDiskLength', 1024 * MIB]);
+  const { codeOf, take } = callerOf('eve');
+  codeOf('aeron.create', { topic: 't', settings: { maxBytes: MIB } });
+  codeOf('aeron.publish', { topic: 't', records: recordOf(400_000) });
+  codeOf('aeron.join', { ...OF, ...JOIN });
+  for (let round = 0; round < 10; round++) {
+    codeOf('aeron.reset', { ...OF, from: 'start' });
+    codeOf('aeron.redeliver', OF);
+    for (let taken = take(); taken.messages.length > 0; ) {
+      taken = take({ failed: taken.messages });
+    }
+  }
+  const topic = state.topics.get('t');
+  expect([...files.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThan(3 * MIB);
+  expect(consumerInfo(topic, topic.consumers.get('c') as never)).toMatchObject({ lagMessages: 1 });
+});
+
+it('access lists and the files of a topic are bounded', () => {
+  const { callerOf, cluster, files, requests } = start();
+  const { codeOf } = callerOf('eve');
+  const read = range(32).map((index) => `${index}`.padEnd(255));
+  expect(codeOf('aeron.create', { topic: 't', settings: { access: { read } } })).toBe('INVALID_INPUT');
+  codeOf('aeron.create', { topic: 't', settings: { maxAgeMs: 1000, keepUnread: true } });
+  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
+  for (let count = 0; count < 500; count++) {
+    cluster.time += 125;
+    codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
+    requests.onTimer(0);
+  }
+  expect(files.size).toBeLessThan(20);
+});
+
+it('waits without news cost an entry nothing, and a change of access ends them', () => {
+  let askedCount = 0;
+  const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
+  const { codeOf } = callerOf('ann');
+  codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
+  codeOf('aeron.acquire', { ...OF, from: 'start', ...ORIGIN });
+  for (const reader of range(100)) {
+    ask('eve', 'aeron.await', { ...OF, reader: 2 * reader });
+    ask('eve', 'aeron.read', { ...READ, reader: 2 * reader + 1 });
+  }
+  const change = () => codeOf('aeron.acquire', { topic: 't', consumer: 'other', from: 'start', ...ORIGIN });
+  change();
+  askedCount = 0;
+  change();
+  expect([askedCount, answers.length]).toEqual([2, 0]);
+  codeOf('aeron.configure', { topic: 't', settings: { access: { read: [] } } });
+  expect(answers.map(([, code]) => code)).toEqual(Array(200).fill('FORBIDDEN'));
+});
+
+it('a worker that may not see an event does not take it from one that may', () => {
+  const service = defineService({ version: 1, events: { placed: v.void() } })
+    .command('place', v.null(), ({ emit }) => emit('placed'))
+    .allow('placed', ({ caller }) => caller === 'ann')
+    .allow('consumers', () => true);
+  const { callerOf } = start(service);
+  const [ann, eve] = [callerOf('ann'), callerOf('eve')];
+  const of = { ...OF, topic: '$events' };
+  ann.codeOf('aeron.join', { ...of, ...JOIN });
+  ann.codeOf('place', null);
+  const { outcome } = eve.take(of);
+  eve.take({ ...of, isStopping: true });
+  expect([outcome?.code, ann.take(of).messages]).toMatchObject(['FORBIDDEN', [{ repeat: undefined }]]);
+});
+
+it('a standby refuses a query with a stray field', () => {
+  const { requests, sessionOf, answers } = start();
+  const query = [2, 1, 'aeron.topics', { after: '', maxLength: 100, from: null }];
+  requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
+  expect(answers).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
+});
+
+describe('the bytes of topics', () => {
+  it('have a share for each publisher, which a deletion frees, and which an operator can raise', () => {
+    const { callerOf, send, requests } = start();
+    const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+    ['a', 'b'].forEach((topic) => void eve.codeOf('aeron.create', { topic, settings: {} }));
+    ann.codeOf('aeron.create', { topic: 'own', settings: {} });
+    expect([eve.fill('a'), eve.fill('b'), ann.fill('own')]).toEqual([84, 0, 42]);
+    expect(requests.usage().topicDiskLength.identity).toBe('eve');
+    eve.codeOf('aeron.delete', { topic: 'a' });
+    expect(ann.fill('own')).toBe(42);
+    send('member', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    expect(ann.fill('own')).toBe(11);
+  });
+
+  it('count for their publisher in the topics of another, until retention deletes them', () => {
+    const { callerOf, state } = start();
+    const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+    const names = ['a', 'b', 'c', 'own'];
+    names.forEach((topic) => void ann.codeOf('aeron.create', { topic, settings: { maxBytes: 5 * MIB } }));
+    expect([eve.fill('a'), eve.fill('b') < 40, eve.fill('c'), ann.fill('a')]).toEqual([200, true, 0, 200]);
+    const sumOf = (lengths: number[]) => lengths.reduce((sum, length) => sum + length);
+    const counted = ['eve', 'ann'].map((name) => state.topics.holdings.topicBytes.amountOf(name));
+    expect(sumOf(counted)).toBe(sumOf(names.map((name) => state.topics.get(name).log.diskLength)));
+    expect(eve.fill('c')).toBeGreaterThan(15);
+  });
+
+  it('get room again from a lower maxBytes, as the refusal advises', () => {
+    const eve = start().callerOf('eve');
+    eve.codeOf('aeron.create', { topic: 't', settings: {} });
+    eve.fill('t');
+    eve.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 2 * MIB } });
+    expect(eve.fill('t')).toBe(200);
+  });
+
+  it('have no default limit without keys, and take no room from the keys that come later', () => {
+    const { callerOf, send } = start();
+    const [anybody, ann] = [callerOf(''), callerOf('ann')];
+    anybody.codeOf('aeron.create', { topic: 't', settings: { maxBytes: 12 * MIB } });
+    ann.codeOf('aeron.create', { topic: 'own', settings: {} });
+    expect([anybody.fill('t'), ann.fill('own')]).toEqual([200, 84]);
+    send('', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    expect(anybody.fill('t')).toBe(0);
+  });
+});
+
+it('the ids of another publisher leave the owner room, and each gets its own back', async () => {
+  const { callerOf, send, state, files, requests, cluster } = start();
+  send('member', [SET_LIMIT, 1, 'keyMemoryLength', MIB]);
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  ann.codeOf('aeron.create', { topic: 't', settings: {} });
+  const batchOf = (round: number) =>
+    Buffer.concat(range(100).map((index) => recordOf(0, `${round} ${index}`.padEnd(255))));
+  expect(range(50).map((round) => eve.codeOf('aeron.publish', { topic: 't', records: batchOf(round) }))).toContain(
+    'LIMIT_REACHED',
+  );
+  cluster.time += 60_000;
+  expect(ann.codeOf('aeron.publish', { topic: 't', records: batchOf(99) })).toBeNull();
+  const loaded = new ServiceState(memoryFiles(files));
+  await loaded.load(
+    Array.from(state.snapshot(), (data) => ({ data })),
+    () => requests.rules,
+  );
+  range(5).forEach((step) => void loaded.keys.expire(cluster.time + 61_000 + step, requests.rules.limits));
+  expect(['eve', 'ann'].map((name) => loaded.keys.shares.amountOf(name))).toEqual([
+    QUEUE_LENGTH,
+    state.keys.shares.amountOf('ann'),
+  ]);
+});
+
+describe('dead letters', () => {
+  function withMessages(settings: object = {}) {
+    const stage = start();
+    const [eve, ann] = [stage.callerOf('eve'), stage.callerOf('ann')];
+    ann.codeOf('aeron.create', { topic: 't', settings });
+    range(10).forEach(() => void ann.codeOf('aeron.publish', { topic: 't', records: recordOf(300_000) }));
+    const letterCountOf = (consumer: string) => deadLetterCountOf(stage.state.topics.get('t'), consumer);
+    const bury = (caller: typeof eve, consumer: string): number => {
+      caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
+      caller.failAll({ consumer });
+      return letterCountOf(consumer);
+    };
+    return { ...stage, eve, ann, bury, letterCountOf };
+  }
+
+  it('of all consumers of one caller have one share, also when a lost worker makes them', () => {
+    const { eve, ann, bury, advance, letterCountOf } = withMessages();
+    expect([bury(eve, 'a'), bury(eve, 'b'), bury(eve, 'c')]).toEqual([10, 4, 0]);
+    eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'hung' });
+    const hung = { consumer: 'hung', leaseMs: 1 };
+    eve.take(hung);
+    advance(1000);
+    const [{ lease, id } = { lease: 0, id: 0 }] = eve.take(hung).messages;
+    expect(eve.take({ ...hung, count: 0, extended: [{ lease, id, durationMs: 1, isTrial: true }] }).lost).toEqual([]);
+    advance(1000);
+    expect([letterCountOf('hung'), bury(ann, 'own')]).toEqual([0, 7]);
+  });
+
+  it('count until their deleted files have left the disk, also after a restart', async () => {
+    const { eve, bury, advance, state, files, requests } = withMessages();
+    bury(eve, 'a');
+    expect([eve.codeOf('aeron.delete', { topic: 't/a/dead' }), bury(eve, 'b')]).toEqual([null, 4]);
+    const loaded = new ServiceState(memoryFiles(files));
+    await loaded.load(
+      Array.from(state.snapshot(), (data) => ({ data })),
+      () => requests.rules,
+    );
+    expect(loaded.usage(requests.rules)).toEqual(state.usage(requests.rules));
+    advance(660_000);
+    expect(bury(eve, 'c')).toBe(10);
+  });
+
+  it('that were sent back make room for new ones, also if one fails again at a full share', () => {
+    const { eve, bury, advance } = withMessages();
+    bury(eve, 'c');
+    bury(eve, 'rest');
+    eve.codeOf('aeron.redeliver', OF);
+    eve.take({ count: 0, failed: eve.take().messages });
+    for (let { messages } = eve.take(); messages.length > 0; ) {
+      messages = eve.take({ done: messages }).messages;
+    }
+    advance(660_000);
+    expect(bury(eve, 'next')).toBe(9);
+  });
+
+  it.each([
+    [{ maxAgeMs: 16_000 }, 0],
+    [{ maxAgeMs: 16_000, keepUnread: true }, 10],
+  ])('of a topic that is later given %j are down to %d after that age', (settings, count) => {
+    const { eve, ann, bury, advance, letterCountOf } = withMessages();
+    bury(eve, 'c');
+    eve.codeOf('aeron.acquire', { topic: 't/c/dead', consumer: 'behind', from: 'start', ...ORIGIN });
+    ann.codeOf('aeron.configure', { topic: 't', settings });
+    advance(15_000);
+    expect(letterCountOf('c')).toBe(10);
+    advance(2000);
+    expect(letterCountOf('c')).toBe(count);
+  });
+});
+
+it('the messages that the workers of one caller hold leave room for those of another', () => {
+  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40);
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  eve.codeOf('aeron.create', { topic: 't', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
+  const hold = (caller: typeof eve, consumer: string): number => {
+    caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
+    return caller.holdAll({ consumer });
+  };
+  const counts = range(12).map((index) => hold(eve, `w${index}`));
+  expect([counts[0], counts.at(-1), hold(ann, 'own')]).toEqual([10_000, 120, 10_000]);
+  expect(requests.usage().heldMemoryLength.identity).toBe('eve');
+  // A worker of another topic waits for that room.
+  const other = { ...OF, topic: 'other' };
+  eve.codeOf('aeron.create', { topic: 'other', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(200).fill(recordOf(0))) });
+  eve.codeOf('aeron.join', { ...other, ...JOIN });
+  eve.holdAll(other);
+  ask('eve', ...valid('aeron.receive', { ...other, instance: eve.worker.instance, knowsLimit: true }));
+  expect([answers.length, eve.codeOf('aeron.delete', { topic: 't' }), answers.length]).toEqual([0, null, 1]);
+});
+
+it('the workers of one caller have a share, and end with their session or their last message', () => {
+  const { callerOf, requests, sessionOf } = start();
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  const join = (caller: typeof eve, consumer: string, instance: number) =>
+    caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer, instance });
+  eve.codeOf('aeron.create', { topic: 't', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
+  join(eve, 'c', 1);
+  const { messages } = eve.take();
+  const codes = range(9999).map((index) => join(eve, 'c', 1e6 + index));
+  expect([codes.indexOf('LIMIT_REACHED'), join(ann, 'own', 1)]).toEqual([9998, null]);
+  requests.onSessionClose(sessionOf('eve'));
+  expect(requests.usage().workers.used).toBe(1);
+  eve.take({ done: messages, isStopping: true });
+  expect(requests.usage().workers).toMatchObject({ identity: 'ann', used: 1 });
+});
+
+it('a million waiting retries fit the default limit, and a healthy key goes on beside them', () => {
+  const { callerOf, requests, state } = start(undefined, 2 ** 40, 640 * MIB);
+  const { codeOf, take } = callerOf('eve');
+  codeOf('aeron.create', { topic: 't', settings: {} });
+  codeOf('aeron.join', { ...OF, ...JOIN, maxDeliveries: 5 });
+  const consumer = sharedConsumerOf(state.topics.get('t'), 'c');
+  const { deliveries } = consumer;
+  // The way through the log would take a minute.
+  for (let key = 1; key <= 1_000_000; key++) {
+    const row = deliveries.add(0, key, 8, false);
+    deliveries.lineUp(row);
+    deliveries.table.columns.failureCount[row] = 1;
+    deliveries.put(row, 1e12 + (key % 2) * 3_600_000, 1e12);
+  }
+  codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(5000).fill(recordOf(0))) });
+  const isNew = ({ id }: { id: number }): boolean => id >= 1_000_000;
+  expect([take({ count: 10 }).messages.filter(isNew).length, consumer.isAtLimit]).toEqual([5, false]);
+  const { used, limit } = requests.usage().heldMemoryLength;
+  const { columns, retries } = deliveries.table;
+  const arrays = [...Object.values(columns), retries.rows] as Uint8Array[];
+  const slotsLength = 6 * columns.id.length;
+  expect([used < 0.9 * limit, limit]).toEqual([true, 80 * MIB]);
+  expect(arrays.reduce((sum, { byteLength }) => sum + byteLength, slotsLength)).toBeLessThan(72 * MIB);
+});
+
+it('the consumers of one caller push another neither out of a topic nor out of the metrics', () => {
+  const { callerOf, state, requests } = start();
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  const acquire = (caller: typeof eve, consumer: string, from: string) =>
+    caller.codeOf('aeron.acquire', { ...OF, consumer, from, ...ORIGIN });
+  for (const topic of [...range(100).map((index) => `e${index}`), 't']) {
+    const owner = topic === 't' ? ann : eve;
+    owner.codeOf('aeron.create', { topic, settings: {} });
+    owner.codeOf('aeron.publish', { topic, records: Buffer.concat(Array(1000).fill(recordOf(0))) });
+  }
+  expect(
+    range(1001)
+      .map((index) => acquire(eve, `c${index}`, 'start'))
+      .indexOf('LIMIT_REACHED'),
+  ).toBe(1000);
+  expect(acquire(ann, 'own', 'now')).toBeNull();
+  const shown = shownConsumers(state.topics).map(({ consumer }) => consumer.name);
+  expect([shown.length, shown.includes('own'), shownTopics(state.topics).includes(state.topics.get('t'))]).toEqual([
+    100,
+    true,
+    true,
+  ]);
+  expect(requests.usage()).toMatchObject({
+    consumerMetrics: { identity: 'eve', used: 1000 },
+    topicConsumers: { identity: 'eve', used: 1000 },
+  });
+});
+
+describe('the timer', () => {
+  function aging(stage: ReturnType<typeof start>, owner: string, names: readonly string[], settings: object) {
+    const caller = stage.callerOf(owner);
+    for (const topic of names) {
+      caller.codeOf('aeron.create', { topic, settings });
+      caller.codeOf('aeron.publish', { topic, records: recordOf(0) });
+      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', ...ORIGIN });
+    }
+    return caller;
+  }
+  const many = range(600).map((index) => `g${index}`);
+
+  it('leaves a topic alone while a consumer holds it back, and goes on when that has moved', () => {
+    const stage = start();
+    const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
+    stage.advance(2000);
+    expect(stage.advance(60_000)).toBe(0);
+    eve.codeOf('aeron.reset', { ...OF, topic: 'g7', from: 'now' });
+    stage.advance(100);
+    expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
+  });
+
+  it('serves the earliest deadline first, and lets the owners take turns', () => {
+    const stage = start();
+    aging(stage, 'eve', many, { maxAgeMs: 1001 });
+    aging(stage, 'eve', ['earliest'], { maxAgeMs: 1000 });
+    aging(stage, 'ann', ['latest'], { maxAgeMs: 1002 });
+    stage.cluster.time += 2000;
+    stage.requests.onTimer(TOPICS_TIMER_ID);
+    expect(['earliest', 'latest', 'g599'].map((name) => stage.state.topics.get(name).log.isEmpty)).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+});
+
+describe('removing a caller', () => {
+  const REMOVE = { caller: 'eve', heir: null, isForced: false };
+
+  function withHoldings() {
+    const stage = start(server);
+    const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', rights: ['create'] });
+    member.codeOf('aeron.create', { topic: 't', settings: { access: { read: ['eve', 'ann'], consume: ['eve'] } } });
+    member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(200).fill(recordOf(0))) });
+    for (const topic of range(250).map((index) => `e${index}`)) {
+      eve.codeOf('aeron.create', { topic, settings: { access: { publish: ['ann'] } } });
+      eve.codeOf('aeron.publish', { topic, records: recordOf(10, 'id') });
+    }
+    ['c', 'held'].forEach((consumer) => void eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer }));
+    eve.failAll({});
+    eve.holdAll({ consumer: 'held' });
+    const mentionsEve = () => /\xa3eve/.test(Buffer.concat([...stage.state.snapshot()]).toString('latin1'));
+    return { ...stage, member, ann, mentionsEve };
+  }
+
+  it('leaves nothing of it, in steps, and keeps what others have', () => {
+    const { member, send, state, files, mentionsEve, requests } = withHoldings();
+    const remove = () => send('member', member.command('aeron.removeCaller', REMOVE))[2];
+    expect([remove(), mentionsEve(), remove(), mentionsEve()]).toEqual([
+      { topicCount: 200, consumerCount: 2, grantCount: 1, hasMore: true },
+      true,
+      { topicCount: 50, consumerCount: 0, grantCount: 0, hasMore: false },
+      false,
+    ]);
+    expect(Object.values(requests.usage()).filter(({ identity }) => identity === 'eve')).toEqual([]);
+    expect([files.size, state.topics.get('t').settings.access]).toEqual([1, { read: ['ann'], consume: [] }]);
+  });
+
+  it('deletes the messages of other callers only by force', () => {
+    const { member, ann, state } = withHoldings();
+    ann.codeOf('aeron.publish', { topic: 'e249', records: recordOf(1) });
+    expect([member.codeOf('aeron.removeCaller', REMOVE), state.topics.all.has('e0')]).toEqual(['INVALID_INPUT', true]);
+    expect(member.codeOf('aeron.removeCaller', { ...REMOVE, isForced: true })).toBeNull();
+  });
+
+  it.each([
+    ['a list lets another read', 'aeron.configure', { topic: 'e9', settings: { access: { read: ['ann'] } } }],
+    ['a grant lets another read', 'aeron.grant', { caller: 'ann', topics: 'e9*', rights: ['read'] }],
+    ['has the consumer of another', 'aeron.join', { ...OF, ...JOIN, topic: 'e9' }],
+  ])('keeps a topic that %s', (_, call, input) => {
+    const { member } = withHoldings();
+    expect([member.codeOf(call, input), member.codeOf('aeron.removeCaller', REMOVE)]).toEqual([null, 'INVALID_INPUT']);
+  });
+
+  it('keeps a consumer that another caller runs too', () => {
+    const { member } = withHoldings();
+    member.take();
+    expect(member.codeOf('aeron.removeCaller', REMOVE)).toBe('INVALID_INPUT');
+  });
+
+  it('takes back what its workers hold of the consumer of another, also during a reset', () => {
+    const { callerOf } = start(server);
+    const [member, eve] = [callerOf('member'), callerOf('eve')];
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 't', rights: ['read', 'consume', 'share'] });
+    member.codeOf('aeron.create', { topic: 't', settings: {} });
+    member.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
+    member.codeOf('aeron.join', { ...OF, ...JOIN });
+    eve.take({ leaseMs: 3e12 });
+    member.codeOf('aeron.reset', { ...OF, from: 'start' });
+    expect([member.holdAll({}), member.codeOf('aeron.removeCaller', REMOVE), member.holdAll({})]).toEqual([0, null, 1]);
+  });
+
+  it('keeps a topic that another member has created', () => {
+    const { callerOf } = start(server);
+    callerOf('member').codeOf('aeron.create', { topic: 't', settings: {} });
+    expect(callerOf('').codeOf('aeron.removeCaller', { ...REMOVE, caller: 'member' })).toBe('INVALID_INPUT');
+  });
+
+  it('with an heir deletes nothing, and moves each share', () => {
+    const { member, ann, state, mentionsEve } = withHoldings();
+    const heldBy = (name: string) => ({
+      ...state.topics.holdings.infoOf(name),
+      name: '',
+      heldBytes: state.topics.holdings.heldMemory.amountOf(name) > 0, // its leases end
+      ids: state.keys.shares.amountOf(name),
+    });
+    const before = [heldBy('eve'), heldBy('ann')];
+    member.codeOf('aeron.removeCaller', { ...REMOVE, heir: 'ann' });
+    expect([heldBy('ann'), heldBy('eve'), mentionsEve()]).toEqual([...before, false]);
+    expect(ann.codeOf('aeron.delete', { topic: 'e0' })).toBeNull();
+  });
+});
+
+it('a command makes only those pools grow that its row names', () => {
+  const { callerOf, requests, state } = start();
+  const { codeOf, take } = callerOf('member');
+  const named = { ...OF, consumer: 'single' };
+  const grant = { caller: 'eve', topics: '*', rights: ['read'] };
+  const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
+  let taken: ReturnType<typeof take>['messages'] = [];
+  const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
+    'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
+    'aeron.acquire': () => codeOf('aeron.publish', { topic: 't', records: recordOf(0) }),
+    'aeron.evict': () => codeOf('aeron.acquire', { ...named, from: 'start', ...ORIGIN }),
+    'aeron.take': () => (taken = take({ count: 2 }).messages),
+    'aeron.reset': () => {
+      take({ isStopping: true, done: taken });
+      codeOf('aeron.reset', { ...OF, from: 'now' });
+    },
+  };
+  const inputs: Record<BuiltInCommand, () => object> = {
+    'aeron.create': () => ({ topic: 't', settings: {} }),
+    'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
+    'aeron.declare': () => ({ topic: 't', settings: { maxBytes: null } }),
+    'aeron.publish': () => ({ topic: 't', records }),
+    'aeron.acquire': () => ({ ...named, from: 'start', ...ORIGIN }),
+    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 500, isLast: true }),
+    'aeron.commitLate': () => ({ ...named, epoch: 1e15, offset: 1 }),
+    'aeron.join': () => ({ ...OF, ...JOIN }),
+    'aeron.take': () => {
+      const failed = [{ lease: taken[0]?.lease, id: taken[0]?.id, reason: 'failed', error: '', next: null }];
+      return valid('aeron.take', { ...OF, concurrency: 100, maxLength: 100_000, failed })[1];
+    },
+    'aeron.finish': () => {
+      const outputs = [{ topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) }];
+      return { ...OF, lease: taken[1]?.lease, id: taken[1]?.id, outputs };
+    },
+    'aeron.redeliver': () => OF,
+    'aeron.reset': () => ({ ...OF, from: { offset: 0 } }),
+    'aeron.retryNow': () => ({ ...OF, offset: null, isSentBack: false, fromId: 0 }),
+    'aeron.skip': () => ({ ...named, offset: 500, isSentBack: false }),
+    'aeron.evict': () => ({ ...named, instance: ORIGIN.instance }),
+    'aeron.dropConsumer': () => OF,
+    'aeron.grant': () => grant,
+    'aeron.revoke': () => grant,
+    'aeron.holdLevel': () => ({ isHeld: true }),
+    'aeron.removeCaller': () => ({ caller: 'eve', heir: null, isForced: false }),
+    'aeron.acceptLoss': () => ({ topic: 't', loss: emptyLossOf(state.topics.get('t')) }),
+    'aeron.delete': () => ({ topic: 't' }),
+  };
+  for (const name of Object.keys(inputs).filter(isBuiltInCommand)) {
+    preparations[name]?.();
+    const before = requests.usage();
+    const code = codeOf(name, inputs[name]());
+    const grown = POOL_NAMES.filter(
+      (pool) => pool !== 'answerMemoryLength' && requests.usage()[pool].used > before[pool].used,
+    );
+    expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
+  }
+});
+
+it('the loops of a caller that sees no event cost the entry of another little', () => {
+  let askedCount = 0;
+  const service = defineService({ version: 1, events: { placed: v.void() } })
+    .command('place', v.null(), ({ emit }) => range(1000).forEach(() => void emit('placed')))
+    .allow('placed', () => ++askedCount < 0);
+  const { callerOf, ask, answers } = start(service);
+  range(256).forEach((reader) => void ask('eve', 'aeron.read', { ...READ, topic: '$events', reader }));
+  callerOf('ann').codeOf('place', null);
+  expect([askedCount, answers.length]).toEqual([4000, 256]);
+});
+
+it('what callers can put into a snapshot fits a small disk', () => {
+  const { keyMemoryLength, answerMemoryLength, heldMemoryLength } = start().requests.usage();
+  expect(keyMemoryLength.limit + answerMemoryLength.limit + heldMemoryLength.limit).toBeLessThan(DISK_LENGTH / 10);
+});
+
+it('what grows at a full disk fits a small reserve', () => {
+  const { answerMemoryLength, heldMemoryLength } = start(undefined, 2 ** 40).requests.usage();
+  expect([answerMemoryLength.limit, heldMemoryLength.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
+});

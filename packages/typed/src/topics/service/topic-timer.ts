@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The periodic work of topics: retention by age, and the leases and waits of shared consumers. */
+
+import { deadlineOf } from '@aeron/cluster/internal';
+import { inTurns } from '../../machine/shares.ts';
+import type { SharedConsumer, Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import { SharedWork } from './shared-work.ts';
+import type { TopicDependencies } from './topic-host.ts';
+
+/** The timers of handlers have ids from 1 on. */
+export const TOPICS_TIMER_ID = 0;
+/** Deadlines that are closer than this share an entry of the log. */
+const TIMER_INTERVAL_MS = 10;
+/** Each job may have to read from the disk. */
+const JOBS_PER_ENTRY = 32;
+
+/**
+ * Serves the earliest deadlines first. If more are due than one entry takes, their owners take turns, and each job gets
+ * the same part of the entry's work.
+ */
+export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDependencies): void {
+  const { topics } = state;
+  const jobs = jobsOf(topics);
+  const due = jobs.filter((job) => dueOf(job) <= moment.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
+  const served = inTurns(due, JOBS_PER_ENTRY);
+  topics.scalars.topicTimerMs = null;
+  topics.holdings.forgetDeleted(({ untilMs }) => untilMs <= moment.nowMs);
+  for (const job of served) {
+    if (job.kind === 'shared') {
+      new SharedWork({ state, moment, rules }, job, 1 / served.length).expire();
+    } else {
+      topics.expire(job, moment.nowMs);
+    }
+  }
+  for (const { dueMs } of [...jobs, topics.holdings]) {
+    topics.wakeAt(dueMs);
+  }
+}
+
+/** Call it at the end of each entry. One timer serves all topics, and is set for the earliest of their times. */
+export function setTopicsTimer({ cluster, executor, replies, state: { topics } }: TopicDependencies): void {
+  if (topics.wakeAtMs === Number.POSITIVE_INFINITY) {
+    return;
+  }
+  const { scalars } = topics;
+  const dueMs = Math.max(topics.wakeAtMs, executor.moment.nowMs + TIMER_INTERVAL_MS);
+  topics.wakeAtMs = Number.POSITIVE_INFINITY;
+  if (scalars.topicTimerMs === null || dueMs < scalars.topicTimerMs) {
+    scalars.topicTimerMs = dueMs;
+    replies.request(() => cluster.scheduleTimer(TOPICS_TIMER_ID, deadlineOf(cluster, dueMs)));
+  }
+}
+
+/** The topics and the shared consumers that wait for a time. */
+function jobsOf({ all }: Topics): (Topic | SharedConsumer)[] {
+  const jobs: (Topic | SharedConsumer)[] = [];
+  for (const topic of all.values()) {
+    if (topic.dueMs !== null) {
+      jobs.push(topic);
+    }
+    for (const consumer of topic.consumers.values()) {
+      if (consumer.kind === 'shared' && consumer.dueMs !== null) {
+        jobs.push(consumer);
+      }
+    }
+  }
+  return jobs;
+}
+
+function dueOf({ dueMs }: Topic | SharedConsumer): number {
+  return dueMs ?? Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,367 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The queries that wait on the leader: reads at the end of a topic, and instances that wait for a name or for work.
+ * None of this is replicated. After a failover, the clients send their queries to the next leader.
+ */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  type CallInput,
+  type Outcome,
+  type Place,
+  POOLS,
+  READ_RESULT,
+  type Received,
+  type TopicSettings,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { identityOf } from '../../machine/identity.ts';
+import { requireRoom, Shares } from '../../machine/shares.ts';
+import { activeConsumerOf, consumerOf, rejectKind, rootOf, sharedConsumerOf, type Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import { Guard, type RecordFilter } from './guard.ts';
+import { nothingAt, readFrom } from './read-messages.ts';
+import type { TopicDependencies } from './topic-host.ts';
+import { mayHaveNews, newsOf, type WorkerWait } from './worker-news.ts';
+
+const MAX_REQUESTS_PER_READER = 8;
+/** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
+const SERVED_LENGTH = 4 * 1024 ** 2;
+const SERVED_READ_LENGTH = 16 * 1024;
+/** Decoding an event for a filter costs as much as sending this many bytes, also if the event is then left out. */
+const FILTERED_EVENT_LENGTH = 1024;
+const DONE: Outcome = { code: null, result: undefined };
+const TAKE_AGAIN: Outcome = {
+  code: null,
+  result: { leased: null, isUnknown: false, isAtLimit: false } satisfies Received,
+};
+
+interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 'consumer' | 'epoch'> {
+  readonly call: 'aeron.read';
+  /** Where the last answer has ended. */
+  from: Place;
+}
+
+interface ConsumerWait {
+  readonly call: 'aeron.await';
+  readonly consumer: string;
+}
+
+interface LeaseWait extends WorkerWait {
+  readonly call: 'aeron.receive';
+  readonly consumer: string;
+}
+
+/** The query of a session that begins or continues a wait. */
+export interface WaitRequest {
+  readonly session: ClientSession;
+  readonly requestId: number;
+  readonly readerId: number;
+  readonly topic: Topic;
+}
+
+/** One loop of a client. */
+interface Reader {
+  readonly id: number;
+  readonly session: ClientSession;
+  readonly topic: Topic;
+  readonly wait: ReadWait | ConsumerWait | LeaseWait;
+  /** The ids of the requests that wait, oldest first. */
+  readonly requestIds: number[];
+  /** About the bytes that its answers have cost. */
+  servedLength: number;
+  isWoken: boolean;
+}
+
+/** The readers of a topic that wait for the same thing, the longest waiting first. */
+interface Group {
+  /** That of its first reader. */
+  readonly wait: Reader['wait'];
+  /** What was true when the group was last looked at. */
+  seen: WaitFacts;
+  readonly readers: Set<Reader>;
+}
+
+/** All that can end the wait of a read. */
+interface WaitFacts {
+  readonly nextOffset: number;
+  readonly settings: TopicSettings;
+  readonly rightsChangeCount: number;
+  /** That of the instance that has the name of the consumer. */
+  readonly epoch: number | undefined;
+}
+
+/** The callers that may read a topic while these facts hold. */
+interface Audience extends Pick<WaitFacts, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
+  readonly id: number;
+  readonly isReadAlike: boolean;
+}
+
+/** Runs a query with the rights of its session. @returns undefined if `run` does, because the query waits. */
+export function attemptQuery(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  run: (guard: Guard) => Outcome | undefined,
+): Outcome | undefined {
+  let isAnswered = true;
+  const execution = dependencies.executor.runBuiltIn(false, () => {
+    const outcome = run(new Guard(dependencies, session, false));
+    isAnswered = outcome !== undefined;
+    return { outcome: outcome ?? DONE, length: 0 };
+  });
+  return isAnswered ? dependencies.replies.track(execution, 'of a permission').outcome : undefined;
+}
+
+export class WaitingReaders {
+  readonly shares = new Shares();
+  readonly #dependencies: TopicDependencies;
+  readonly #bySession = new Map<number, Map<number, Reader>>();
+  readonly #waiting = new Map<Topic, Map<string, Group>>();
+  readonly #audiences = new WeakMap<Topic, Audience>();
+  #lastAudienceId = 0;
+
+  constructor(dependencies: TopicDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /**
+   * Answers the request now or later.
+   *
+   * @param begin is called for the first request of a reader. Later ones continue that wait.
+   * @throws Rejection LIMIT_REACHED.
+   */
+  add({ session, requestId, readerId: id, topic }: WaitRequest, begin: () => Reader['wait']): void {
+    const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
+    let reader = readers.get(id);
+    if (reader === undefined) {
+      requireRoom('readers', this.shares.usageOf(identityOf(session), POOLS.readers.limit));
+      reader = { id, session, topic, wait: begin(), requestIds: [], servedLength: 0, isWoken: false };
+      this.#bySession.set(session.id, readers.set(id, reader));
+      this.shares.add(identityOf(session), 1);
+    }
+    if (!reader.requestIds.includes(requestId)) {
+      if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
+        reject('LIMIT_REACHED', `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_READER}`);
+      }
+      reader.requestIds.push(requestId);
+    }
+    const { wait } = reader;
+    const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
+    const group = groups.get(groupKeyOf(reader)) ?? {
+      wait,
+      seen: waitFactsOf(this.#dependencies.state.topics, reader.topic, wait.consumer),
+      readers: new Set(),
+    };
+    group.readers.add(reader);
+    this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
+    this.#serve(reader);
+  }
+
+  /** @returns an id that changes whenever a caller may have lost its right to read, unless code decides that. */
+  audienceOf(guard: Guard, topic: Topic): number {
+    const isReadAlike = guard.isReadAlike(topic);
+    const { rightsChangeCount } = this.#dependencies.state.topics;
+    const { settings, owner } = rootOf(topic);
+    const known = this.#audiences.get(topic);
+    if (
+      known?.settings === settings &&
+      known.owner === owner &&
+      known.isReadAlike === isReadAlike &&
+      known.rightsChangeCount === rightsChangeCount
+    ) {
+      return known.id;
+    }
+    this.#audiences.set(topic, { id: ++this.#lastAudienceId, settings, owner, isReadAlike, rightsChangeCount });
+    return this.#lastAudienceId;
+  }
+
+  stop(session: ClientSession, readerId: number): void {
+    this.#end(this.#bySession.get(session.id)?.get(readerId), undefined);
+  }
+
+  /** Call it at the end of each entry. */
+  serveWaiting(): void {
+    const { cluster, replies, state } = this.#dependencies;
+    const { changed, holdings } = state.topics;
+    if (holdings.hasFreedMemory) {
+      holdings.hasFreedMemory = false;
+      this.#lookAtAll();
+    }
+    if (changed.size > 0 && this.#waiting.size > 0) {
+      cluster.asQuery(() => {
+        const sent = new Shares();
+        for (const topic of changed) {
+          this.#serveTopic(topic, sent);
+        }
+        replies.flush();
+      });
+    }
+    changed.clear();
+  }
+
+  onSessionClose(sessionId: number): void {
+    for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
+      this.#end(reader, undefined);
+    }
+    // Its workers may have come back in another session, and now need a new credit.
+    this.#lookAtAll();
+  }
+
+  /** The clients send their requests again to each new leader. */
+  onNewLeader(): void {
+    for (const readers of this.#bySession.values()) {
+      for (const reader of readers.values()) {
+        this.#end(reader, undefined);
+      }
+    }
+  }
+
+  #lookAtAll(): void {
+    for (const topic of this.#waiting.keys()) {
+      this.#dependencies.state.topics.changed.add(topic);
+    }
+  }
+
+  /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
+  #serveTopic(topic: Topic, sent: Shares): void {
+    const { topics } = this.#dependencies.state;
+    const { nowMs } = this.#dependencies.executor.moment;
+    const isDeleted = topics.all.get(topic.name) !== topic;
+    for (const group of this.#waiting.get(topic)?.values() ?? []) {
+      const { seen, wait } = group;
+      const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
+      const facts = waitFactsOf(topics, topic, wait.consumer);
+      const hasNews =
+        wait.call === 'aeron.read'
+          ? facts.nextOffset !== seen.nextOffset || facts.epoch !== seen.epoch
+          : wait.call === 'aeron.await'
+            ? consumer?.kind !== 'single' || consumer.sessionId === null
+            : consumer?.kind !== 'shared' || mayHaveNews(topics, consumer, wait, nowMs);
+      const hasOtherRights = facts.settings !== seen.settings || facts.rightsChangeCount !== seen.rightsChangeCount;
+      group.seen = facts;
+      if (isDeleted || hasNews || hasOtherRights) {
+        this.#serveGroup(group, sent);
+      }
+    }
+  }
+
+  #serveGroup({ readers }: Group, sent: Shares): void {
+    for (const reader of readers) {
+      const { session, wait, servedLength } = reader;
+      const identity = identityOf(session);
+      if (sent.isFull(identity, SERVED_LENGTH)) {
+        // A woken instance asks for its name or its work, and so learns what has changed.
+        const woken = wait.call === 'aeron.await' ? DONE : TAKE_AGAIN;
+        this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : woken);
+      } else {
+        this.#serve(reader);
+        sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
+      }
+    }
+  }
+
+  /** Answers as many requests of the reader as it has news for. */
+  #serve(reader: Reader): void {
+    const { session, requestIds } = reader;
+    for (let requestId = requestIds.at(0); requestId !== undefined; requestId = requestIds.at(0)) {
+      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#newsFor(guard, reader));
+      if (outcome === undefined) {
+        return;
+      }
+      if (outcome.code !== null || reader.isWoken) {
+        this.#end(reader, outcome);
+        return;
+      }
+      requestIds.shift();
+      this.#dependencies.replies.answer(session, requestId, outcome);
+    }
+    this.#stopWaiting(reader);
+  }
+
+  /** @returns undefined if there is nothing to tell. */
+  #newsFor(guard: Guard, reader: Reader): Outcome | undefined {
+    const { topics } = this.#dependencies.state;
+    const { topic, wait } = reader;
+    if (topics.all.get(topic.name) !== topic) {
+      reject('UNKNOWN_TOPIC', `the topic was deleted: topic=${topic.name}`);
+    }
+    guard.requireRight(wait.call, { topic: topic.name, consumer: wait.consumer });
+    if (wait.call === 'aeron.await') {
+      const consumer = consumerOf(topic, wait.consumer);
+      reader.isWoken = consumer.kind === 'single' ? consumer.sessionId === null : rejectKind(topic, consumer);
+      return reader.isWoken ? DONE : undefined;
+    }
+    if (wait.call === 'aeron.receive') {
+      const filter = guard.filterOf(topic, null, wait.consumer);
+      const { nowMs } = this.#dependencies.executor.moment;
+      const facts = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
+      const result = newsOf(topics, sharedConsumerOf(topic, wait.consumer), wait, facts);
+      reader.isWoken = result !== undefined;
+      reader.servedLength += result?.leased?.records.length ?? 0;
+      return result && { code: null, result };
+    }
+    if (wait.consumer !== null) {
+      activeConsumerOf(topic, wait.consumer, wait.epoch);
+    } else if (wait.epoch !== 0 && wait.epoch !== this.audienceOf(guard, topic)) {
+      reject('FENCED', `the rights on the topic may have changed: topic=${topic.name} audience=${wait.epoch}`);
+    }
+    if (wait.from.offset === topic.log.nextOffset) {
+      return undefined;
+    }
+    if (wait.consumer === null && wait.epoch !== 0 && reader.session.isCongested) {
+      // A full queue would end the session of a gateway, with all its clients. It asks again when it has read this.
+      return nothingAt(wait.from);
+    }
+    const filter = guard.filterOf(topic, wait.only, wait.consumer);
+    const result = readFrom(topics.readerOf(topic), wait, reader.session, filter && charged(filter, reader));
+    wait.from = result.next;
+    reader.servedLength += Math.max(
+      SERVED_READ_LENGTH,
+      result.runs.reduce((sum, { records }) => sum + records.length, 0),
+    );
+    return { code: null, result: READ_RESULT.pack(result) };
+  }
+
+  #end(reader: Reader | undefined, outcome: Outcome | undefined): void {
+    if (reader === undefined) {
+      return;
+    }
+    const { session } = reader;
+    const readers = this.#bySession.get(session.id);
+    for (const id of reader.requestIds.splice(0)) {
+      this.#dependencies.replies.answer(session, id, outcome);
+    }
+    this.#stopWaiting(reader);
+    this.shares.add(identityOf(session), -1);
+    if (readers?.delete(reader.id) && readers.size === 0) {
+      this.#bySession.delete(session.id);
+    }
+  }
+
+  #stopWaiting(reader: Reader): void {
+    const groups = this.#waiting.get(reader.topic);
+    const { readers } = groups?.get(groupKeyOf(reader)) ?? {};
+    if (readers?.delete(reader) && readers.size === 0 && groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
+      this.#waiting.delete(reader.topic);
+    }
+  }
+}
+
+function charged(filter: RecordFilter, reader: Reader): RecordFilter {
+  return (record) => {
+    reader.servedLength += FILTERED_EVENT_LENGTH + record.length;
+    return filter(record);
+  };
+}
+
+function groupKeyOf({ wait }: Reader): string {
+  const worker =
+    wait.call === 'aeron.receive' ? ` ${wait.instance} ${wait.received} ${wait.knowsLimit} ${wait.caller}` : '';
+  return `${wait.call} ${wait.consumer ?? ''}${worker}`;
+}
+
+function waitFactsOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitFacts {
+  const consumer = name === null ? undefined : topic.consumers.get(name);
+  const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
+  return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, rightsChangeCount, epoch };
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the leader tells a worker that waits. Only the member that answers does this, so it may read its disk. */
+
+import type { ClientSession } from '@aeron/cluster';
+import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/services/internal';
+import { IS_SENT_BACK, IS_SUSPECT } from '../store/deliveries.ts';
+import { hasDue } from '../store/hand-out.ts';
+import { NONE, ROW_LENGTH } from '../store/message-table.ts';
+import { maxDeliveriesOf } from '../store/retry-policy.ts';
+import type { Batch } from '../store/segment-format.ts';
+import { rejectGone, type SharedConsumer } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { Instance, Lease } from '../store/workers.ts';
+import type { RecordFilter } from './guard.ts';
+import { answerLengthOf, MAX_READ_LENGTH, originOf } from './read-messages.ts';
+import { isStored, sourceOf, subjectOf } from './shared-work.ts';
+
+/** The query of a worker. */
+export interface WorkerWait {
+  readonly caller: string;
+  readonly instance: number;
+  readonly received: number;
+  readonly knowsLimit: boolean;
+}
+
+/** A quick test that reads no file. It is true whenever `newsOf` has something. */
+export function mayHaveNews(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
+  const { deliveries } = consumer;
+  const instance = deliveries.workers.find(wait.instance, wait.caller);
+  return (
+    instance === undefined ||
+    (instance.unreceived !== undefined && instance.unreceived.number !== wait.received) ||
+    owesTake(topics, consumer, instance, wait, nowMs) ||
+    isStuck(topics, consumer, instance)
+  );
+}
+
+/**
+ * @returns undefined if there is nothing to tell.
+ * @throws Rejection MESSAGES_GONE, and what `requireBatchAt` and the filter throw.
+ */
+export function newsOf(
+  topics: Topics,
+  consumer: SharedConsumer,
+  wait: WorkerWait,
+  { nowMs, session, filter }: { nowMs: number; session: ClientSession; filter: RecordFilter | undefined },
+): Received | undefined {
+  const { workers } = consumer.deliveries;
+  const instance = workers.find(wait.instance, wait.caller);
+  const news = { leased: null, isUnknown: instance === undefined, isAtLimit: consumer.isAtLimit };
+  if (instance?.unreceived !== undefined && instance.unreceived.number !== wait.received) {
+    return { ...news, leased: withRecords(topics, consumer, instance.unreceived, session, filter) };
+  }
+  if (instance === undefined || owesTake(topics, consumer, instance, wait, nowMs)) {
+    return news;
+  }
+  if (!isStuck(topics, consumer, instance)) {
+    return undefined;
+  }
+  const { topic, outline } = sourceOf(consumer);
+  if (topic === consumer.dead.root && outline.offset < topic.log.firstOffset) {
+    rejectGone(topic, `offset=${outline.offset}`, consumer.name);
+  }
+  if (!isStored(topic, outline.offset)) {
+    return news;
+  }
+  // A take asks for the note again. Damage ends the worker only when all that is before it is done.
+  const reader = topics.readerOf(topic);
+  return (workers.heldCount > 0 ? reader.batchAt(outline.offset) : reader.requireBatchAt(outline.offset)) && news;
+}
+
+/** Whether a take would renew a credit, tell the worker something, or hand out what the last entry had no work for. */
+function owesTake(
+  { holdings }: Topics,
+  consumer: SharedConsumer,
+  instance: Instance,
+  { knowsLimit }: WorkerWait,
+  nowMs: number,
+): boolean {
+  const { deliveries } = consumer;
+  if (instance.takenMs === null || deliveries.scalars.untold !== null || (consumer.isAtLimit && !knowsLimit)) {
+    return true;
+  }
+  if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !holdings.mayLease(consumer)) {
+    return false;
+  }
+  const { topic, outline } = sourceOf(consumer);
+  const hasUnseen = outline.count > 0 && outline.offset >= topic.log.firstOffset;
+  return hasDue(deliveries, instance, nowMs) || (hasUnseen && holdings.roomLengthOf(consumer) >= ROW_LENGTH);
+}
+
+/** Whether the worker has room, but the next message is deleted, or no note about it is on its way. */
+function isStuck({ notes }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
+  const { workers, scalars } = consumer.deliveries;
+  const { topic, outline, endOffset } = sourceOf(consumer);
+  const lacksNote = (): boolean => outline.count === 0 && outline.offset < endOffset && !notes.has(subjectOf(consumer));
+  return workers.open.has(instance) && !scalars.isReset && (outline.offset < topic.log.firstOffset || lacksNote());
+}
+
+/** Adds the records to a lease that the members have agreed on. It ends before a message that it can't read or send. */
+function withRecords(
+  topics: Topics,
+  { dead, deliveries, policy }: SharedConsumer,
+  lease: Lease,
+  session: ClientSession,
+  filter: RecordFilter | undefined,
+): Leased {
+  const [ofMessages, ofLetters] = [topics.readerOf(dead.root), topics.readerOf(dead)];
+  const { table } = deliveries;
+  const { offset: storedOffset, length, next, flags, reason, deliveryCount, failureCount } = table.columns;
+  const maxDeliveries = maxDeliveriesOf(policy);
+  const ids = lease.ids.length === lease.heldCount ? lease.ids : deliveries.idsOf(lease);
+  const [offsets, timesMs, follows, hidden]: [number[], number[], number[], number[]] = [[], [], [], []];
+  const repeats: Repeat[] = [];
+  const records = new RecordList();
+  const indexBefore = new Map<number, number>();
+  let room = answerLengthOf(session);
+  let batch: Batch | undefined;
+  let reader = ofMessages;
+  // A reset forgets which message follows which, so the worker gets them all as unread, and gives them back.
+  const count = deliveries.scalars.isReset ? 0 : ids.length;
+  for (let index = 0; index < count; index++) {
+    const row = table.find(ids[index] as number);
+    const offset = storedOffset[row];
+    const isSentBack = (flags[row] & IS_SENT_BACK) !== 0;
+    const isNear = batch !== undefined && offset >= batch.firstOffset && offset < batch.nextOffset;
+    const wasSentBack = reader === ofLetters;
+    reader = isSentBack ? ofLetters : ofMessages;
+    room -= LEASED_LENGTH + length[row] + (reason[row] === 0 ? 0 : REPEAT_LENGTH);
+    if (!isStored(reader.topic, offset) || (index > 0 && (room < 0 || reader.readLength > MAX_READ_LENGTH))) {
+      break;
+    }
+    if (!isNear || isSentBack !== wasSentBack) {
+      batch = index === 0 ? reader.requireBatchAt(offset) : reader.batchAt(offset);
+    }
+    const isShown = batch && (filter === undefined || passes(filter, batch.recordAt(offset), index === 0));
+    if (batch === undefined || isShown === undefined) {
+      break;
+    }
+    const origin = isSentBack ? originOf(batch, { offset, isSentBack }) : undefined;
+    offsets.push(isShown ? (origin?.offset ?? offset) : 0);
+    timesMs.push(isShown ? (origin ?? batch).timeMs : 0);
+    follows.push(indexBefore.size === 0 ? NONE : (indexBefore.get(row) ?? NONE));
+    if (next[row] !== NONE) {
+      indexBefore.set(next[row], index);
+    }
+    if (isShown) {
+      records.add(batch, batch.startOf(offset), length[row]);
+    } else {
+      hidden.push(index);
+    }
+    const repeated = reason[row] === 0 ? undefined : deliveries.reasonOf(row);
+    if (repeated !== undefined) {
+      const facts = { isLast: failureCount[row] + 1 >= maxDeliveries, isSuspect: (flags[row] & IS_SUSPECT) !== 0 };
+      repeats.push({ index, reason: repeated, deliveryCount: deliveryCount[row], ...facts });
+    }
+  }
+  return {
+    lease: lease.number,
+    startMs: lease.startMs,
+    maxDeliveries,
+    ids: ids.slice(0, offsets.length),
+    offsets,
+    timesMs,
+    follows,
+    records: records.bytes(),
+    repeats,
+    hidden,
+    unread: ids.slice(offsets.length),
+  };
+}
+
+/** @returns undefined if the filter refuses the worker, but has let earlier messages pass. */
+function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
+  try {
+    return filter(record);
+  } catch (thrown) {
+    if (isFirst) {
+      throw thrown;
+    }
+    return undefined; // the message is given back, and is then the first of a lease
+  }
+}
+
+/** Copies neighbouring records in one piece. */
+class RecordList {
+  readonly #parts: Buffer[] = [];
+  #batch: Batch | undefined;
+  #start = 0;
+  #end = 0;
+
+  add(batch: Batch | undefined, start: number, length: number): void {
+    if (batch !== this.#batch || start !== this.#end) {
+      if (this.#batch !== undefined) {
+        this.#parts.push(this.#batch.records.subarray(this.#start, this.#end));
+      }
+      this.#batch = batch;
+      this.#start = start;
+    }
+    this.#end = start + length;
+  }
+
+  bytes(): Buffer {
+    this.add(undefined, 0, 0);
+    return (this.#parts.length === 1 ? this.#parts[0] : undefined) ?? Buffer.concat(this.#parts);
+  }
+}

@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What each owner holds of the pools that topics use. See ADR 254. */
+
+import { DISK_OK } from '@aeron/cluster/internal';
+import { assert } from '@aeron/core/internal';
+import { type CallerInfo, type LimitFacts, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
+import { Shares, type Usage } from '../../machine/shares.ts';
+import { ROW_LENGTH } from './message-table.ts';
+import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
+
+/** Each shared consumer may use this much of the heap, however full the share of its owner is. */
+const SURE_MEMORY_LENGTH = 8 * 1024;
+const HELD_MEMORY_LENGTH = 80 * 1024 ** 2;
+/** A consumer that uses more than this part of the limit leaves that part to the other consumers of its owner. */
+const SPARED_SHARE = 1 / 16;
+/** Messages that have been taken in can still get leases when the share is exceeded by this factor. */
+const LEASE_ALLOWANCE = 1.25;
+/** The messages in an outline. Several leases fit a long one, so the next note comes before the workers need it. */
+const LONG_OUTLINE_COUNT = 16_384;
+const OUTLINE_COUNT = 1024;
+const SURE_OUTLINE_COUNT = 64;
+/**
+ * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
+ * make a long dead letter, so a caller could fill the disk by deleting its letters and failing again.
+ */
+const DELETED_LETTERS_MS = 600_000;
+/** Deletions within this time share one entry. */
+const DELETION_STEP_MS = 60_000;
+
+/** Dead letters that were deleted, and still count for their owner. */
+export interface DeletedLetters {
+  readonly owner: string;
+  readonly length: number;
+  readonly untilMs: number;
+}
+
+type DiskFacts = Pick<LimitFacts, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
+
+export class Holdings {
+  readonly topicNames = new Shares();
+  readonly consumerNames = new Shares();
+  readonly topicBytes = new Shares();
+  /** What the `Publisher` null holds. It takes no room from the callers that have names. */
+  readonly anonymousBytes = new Shares();
+  readonly deadLetterBytes = new Shares();
+  /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
+  readonly heldMemory = new Shares();
+  readonly workers = new Shares();
+  /** Oldest first. */
+  readonly deletedLetters = new Map<string, DeletedLetters>();
+  /** Whether a share for held messages has got room that a consumer may have lacked, since workers were served. */
+  hasFreedMemory = false;
+  /** The bytes with which each topic is counted, and the same for each shared consumer. */
+  readonly #counted = new Map<Topic, number>();
+  readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'outlineLength' | 'workerCount', number>>();
+  readonly #outlineMemory = new Shares();
+  readonly #facts: DiskFacts;
+
+  constructor(facts: DiskFacts) {
+    this.#facts = facts;
+  }
+
+  /** The limit of the pool `heldMemoryLength`. */
+  get heldLimit(): number {
+    return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#facts).heldMemoryLength);
+  }
+
+  addTopic(topic: Topic): void {
+    this.#counted.set(topic, topic.log.diskLength);
+    this.#countTopic(topic, 1);
+  }
+
+  removeTopic(topic: Topic): void {
+    assert(this.#counted.get(topic) === topic.log.diskLength, 'a change of a topic was not counted');
+    this.#counted.delete(topic);
+    this.#countTopic(topic, -1);
+  }
+
+  /** Call it after each append. Events count for nobody, because `eventDiskLength` bounds them. */
+  onAppend(topic: Topic, publisher: Publisher): void {
+    const growth = this.#growthOf(topic, topic.log.diskLength);
+    if (topic.kind === 'messages') {
+      this.#addPublished(topic, publisher, growth);
+    } else if (topic.kind === 'deadLetters') {
+      this.deadLetterBytes.add(topic.owner, growth);
+    }
+  }
+
+  /** Call it whenever messages may have been deleted. */
+  onDeletion(topic: Topic, nowMs: number): void {
+    const length = -this.#growthOf(topic, topic.log.diskLength);
+    if (length > 0 && topic.kind === 'messages') {
+      this.#relieve(topic, length);
+    } else if (length > 0 && topic.kind === 'deadLetters') {
+      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_LETTERS_MS;
+      this.deadLetterBytes.add(topic.owner, -length);
+      this.addDeleted({ owner: topic.owner, length, untilMs });
+    }
+  }
+
+  /** What the caller has published to the topic counts for the heir from now on. */
+  passOnPublished(topic: RootTopic, caller: string, heir: Publisher): void {
+    const length = topic.published.get(caller) ?? 0;
+    this.#addPublished(topic, caller, -length);
+    this.#addPublished(topic, heir, length);
+  }
+
+  addConsumer(topic: Topic, consumer: Consumer): void {
+    this.consumerNames.add(consumer.owner, 1);
+    topic.consumerShares.add(consumer.owner, 1);
+    this.recountConsumer(consumer);
+  }
+
+  removeConsumer(topic: Topic, consumer: Consumer): void {
+    this.consumerNames.add(consumer.owner, -1);
+    topic.consumerShares.add(consumer.owner, -1);
+    if (consumer.kind === 'shared') {
+      this.#countWork(consumer, 0, 0, 0);
+      this.#countedWork.delete(consumer);
+    }
+  }
+
+  recountConsumer(consumer: Consumer): void {
+    if (consumer.kind === 'shared') {
+      const { deliveries, outline, deadOutline } = consumer;
+      const outlineLength = outline.memoryLength + deadOutline.memoryLength;
+      const heldLength = Math.max(0, deliveries.memoryLength + outlineLength - SURE_MEMORY_LENGTH);
+      this.#countWork(consumer, heldLength, outlineLength, deliveries.workers.instances.size);
+    }
+  }
+
+  addDeleted({ owner, length, untilMs }: DeletedLetters): void {
+    const key = `${untilMs} ${owner}`;
+    this.deletedLetters.set(key, { owner, length: length + (this.deletedLetters.get(key)?.length ?? 0), untilMs });
+    this.deadLetterBytes.add(owner, length);
+  }
+
+  forgetDeleted(isOver: (letters: DeletedLetters) => boolean): void {
+    for (const [key, letters] of this.deletedLetters) {
+      if (isOver(letters)) {
+        this.deletedLetters.delete(key);
+        this.deadLetterBytes.add(letters.owner, -letters.length);
+      }
+    }
+  }
+
+  /** When the oldest deleted letters stop counting; null if there are none. */
+  get dueMs(): number | null {
+    return this.deletedLetters.size === 0 ? null : (this.deletedLetters.values().next().value?.untilMs ?? null);
+  }
+
+  /** The memory that a shared consumer may use for further messages. It may be negative. */
+  roomLengthOf({ deliveries: { memoryLength, workers }, owner }: SharedConsumer): number {
+    const { used, limit } = this.heldMemory.usageOf(owner, this.heldLimit);
+    const sparedLength = SPARED_SHARE * this.heldLimit;
+    const sharedLength = Math.min(limit - used, Math.max(limit - used - sparedLength, sparedLength - memoryLength));
+    return Math.max(SURE_MEMORY_LENGTH - (memoryLength - workers.memoryLength), sharedLength);
+  }
+
+  isScarce({ owner }: SharedConsumer): boolean {
+    return this.heldMemory.isFull(owner, this.heldLimit);
+  }
+
+  /** Leases take memory too. But only a lease can end a message, so a consumer can always have one. */
+  mayLease({ deliveries, owner }: SharedConsumer): boolean {
+    return deliveries.workers.heldCount === 0 || !this.heldMemory.isFull(owner, LEASE_ALLOWANCE * this.heldLimit);
+  }
+
+  /**
+   * How many messages an outline may have. Outlines leave half of a share to the messages that workers need. At a low
+   * disk they are short, or a short reset would put long notes into the reserve.
+   */
+  outlineLimitOf(consumer: SharedConsumer): number {
+    const limit = this.heldLimit;
+    const length = this.#outlineMemory.amountOf(consumer.owner);
+    if (this.#facts.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
+      return SURE_OUTLINE_COUNT;
+    }
+    return length < SPARED_SHARE * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;
+  }
+
+  diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
+    return publisher === null
+      ? this.anonymousBytes.usageOf('', anonymousDiskLength)
+      : this.topicBytes.usageOf(publisher, limits.topicDiskLength);
+  }
+
+  infoOf(name: string): CallerInfo {
+    return {
+      name,
+      topicCount: this.topicNames.amountOf(name),
+      consumerCount: this.consumerNames.amountOf(name),
+      topicBytes: this.topicBytes.amountOf(name),
+      deadLetterBytes: this.deadLetterBytes.amountOf(name),
+      heldBytes: this.heldMemory.amountOf(name),
+    };
+  }
+
+  /** @param factor 1 adds the topic to the shares, and -1 takes it out. */
+  #countTopic(topic: Topic, factor: 1 | -1): void {
+    this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : factor);
+    if (topic.kind === 'deadLetters') {
+      this.deadLetterBytes.add(topic.owner, factor * topic.log.diskLength);
+    } else {
+      topic.published.forEach((length, publisher) => void this.#addToShare(publisher, factor * length));
+    }
+  }
+
+  /** A segment does not know its publishers, so a deletion relieves all of them in proportion. */
+  #relieve(topic: RootTopic, deletedLength: number): void {
+    let leftLength = deletedLength;
+    let wholeLength = topic.log.diskLength + deletedLength;
+    for (const [publisher, length] of topic.published) {
+      const part = Math.round(leftLength * (length / wholeLength));
+      this.#addPublished(topic, publisher, -part);
+      leftLength -= part;
+      wholeLength -= length;
+    }
+  }
+
+  #addPublished({ published }: RootTopic, publisher: Publisher, length: number): void {
+    const sum = (published.get(publisher) ?? 0) + length;
+    if (sum === 0) {
+      published.delete(publisher);
+    } else {
+      published.set(publisher, sum);
+    }
+    this.#addToShare(publisher, length);
+  }
+
+  #addToShare(publisher: Publisher, length: number): void {
+    (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
+  }
+
+  #countWork(consumer: SharedConsumer, heldLength: number, outlineLength: number, workerCount: number): void {
+    const { owner } = consumer;
+    const before = this.#countedWork.get(consumer) ?? { heldLength: 0, outlineLength: 0, workerCount: 0 };
+    this.#countedWork.set(consumer, { heldLength, outlineLength, workerCount });
+    this.hasFreedMemory ||=
+      heldLength < before.heldLength && this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_SHARE) - ROW_LENGTH);
+    this.heldMemory.add(owner, heldLength - before.heldLength);
+    this.#outlineMemory.add(owner, outlineLength - before.outlineLength);
+    this.workers.add(owner, workerCount - before.workerCount);
+  }
+
+  /** Notes the new length. @returns by how much it has grown. */
+  #growthOf(holder: Topic, length: number): number {
+    const growth = length - (this.#counted.get(holder) ?? 0);
+    this.#counted.set(holder, length);
+    return growth;
+  }
+}

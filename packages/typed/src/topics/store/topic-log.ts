@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the members agree on about the messages of one topic. It writes their files, and never reads them, because a
+ * damaged disk must not change a replicated result. See ADR 239 and ADR 262.
+ */
+
+import type { ServiceFiles } from '@aeron/cluster';
+import { type Moment, PIECE_HEADER_LENGTH } from '@aeron/cluster/internal';
+import { fail, mix } from '@aeron/core/internal';
+import { joinedLosses, type Loss, type Place } from '@aeron/services/internal';
+import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
+
+const FILE_PAGE_LENGTH = 4096;
+const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
+/** Retention frees whole segments, so a topic with a limit has about this many. */
+const SEGMENTS_PER_LIMIT = 8;
+const NO_INDEX: Uint8Array = new Uint8Array(0);
+
+export type WrittenFiles = Pick<ServiceFiles, 'append' | 'delete' | 'giveUp'>;
+
+export interface KnownPlace extends Place {
+  readonly fingerprint: number;
+}
+
+interface Segment {
+  readonly firstOffset: number;
+  readonly firstTimeMs: number;
+  /** That of the place before the segment. */
+  readonly fingerprint: number;
+  lastTimeMs: number;
+  /** Of the batches, without the index. */
+  length: number;
+  /** 0 while the segment grows. */
+  indexLength: number;
+}
+
+/** All that a snapshot has of a log, besides its segments. */
+export interface LogScalars {
+  readonly topicId: number;
+  firstOffset: number;
+  firstFingerprint: number;
+  firstTimeMs: number;
+  /** The time of the newest message that retention has deleted, or later; -1 if there is none. */
+  deletedTimeMs: number;
+  nextOffset: number;
+  nextFingerprint: number;
+  /** That of the growing segment. It is replaced, never changed. */
+  index: Uint8Array;
+  /** What an operator has given up, in the order of the files. It is replaced, never changed. */
+  losses: readonly Loss[];
+}
+
+/** A new start of a topic, within its oldest segment. */
+export type Cut = Readonly<Pick<LogScalars, 'firstOffset' | 'firstFingerprint' | 'firstTimeMs' | 'deletedTimeMs'>>;
+
+export type SegmentRow = readonly [
+  firstOffset: number,
+  firstTimeMs: number,
+  fingerprint: number,
+  lastTimeMs: number,
+  length: number,
+  indexLength: number,
+];
+
+export class TopicLog {
+  readonly scalars: LogScalars;
+  /** The bytes of all segments. */
+  length = 0;
+  readonly #files: WrittenFiles;
+  readonly #segments: Segment[] = [];
+
+  constructor(files: WrittenFiles, scalars: LogScalars, rows: readonly SegmentRow[] = []) {
+    this.#files = files;
+    this.scalars = scalars;
+    for (const [firstOffset, firstTimeMs, fingerprint, lastTimeMs, length, indexLength] of rows) {
+      this.#segments.push({ firstOffset, firstTimeMs, fingerprint, lastTimeMs, length, indexLength });
+      this.length += length + indexLength;
+    }
+  }
+
+  /** @param fingerprint tells this topic from all others, also from an earlier one with the same name. */
+  static emptyScalars(topicId: number, fingerprint: number): LogScalars {
+    return {
+      topicId,
+      firstOffset: 0,
+      firstFingerprint: fingerprint,
+      firstTimeMs: 0,
+      deletedTimeMs: -1,
+      nextOffset: 0,
+      nextFingerprint: fingerprint,
+      index: NO_INDEX,
+      losses: [],
+    };
+  }
+
+  get firstOffset(): number {
+    return this.scalars.firstOffset;
+  }
+
+  get nextOffset(): number {
+    return this.scalars.nextOffset;
+  }
+
+  /** The place behind the newest message. */
+  get end(): KnownPlace {
+    return { offset: this.scalars.nextOffset, fingerprint: this.scalars.nextFingerprint };
+  }
+
+  /** Oldest first. */
+  get segments(): readonly Readonly<Segment>[] {
+    return this.#segments;
+  }
+
+  get isEmpty(): boolean {
+    return this.firstOffset === this.nextOffset;
+  }
+
+  /** About what its files take on a disk, which gives even a short file a whole page. */
+  get diskLength(): number {
+    return this.length + FILE_PAGE_LENGTH * this.#segments.length;
+  }
+
+  /** The offset behind the oldest segment. */
+  get oldestSegmentEnd(): number {
+    return this.#segments[1]?.firstOffset ?? this.nextOffset;
+  }
+
+  segmentRows(): SegmentRow[] {
+    return this.#segments.map((each) => [
+      each.firstOffset,
+      each.firstTimeMs,
+      each.fingerprint,
+      each.lastTimeMs,
+      each.length,
+      each.indexLength,
+    ]);
+  }
+
+  /** @returns the checksum of the batch. */
+  append(
+    records: Uint8Array,
+    count: number,
+    { nowMs, logPosition }: Moment,
+    limits: { readonly maxAgeMs: number | null; readonly maxBytes: number | null },
+  ): number {
+    const { scalars } = this;
+    const segment = this.#segmentFor(nowMs, limits);
+    const start = {
+      offset: scalars.nextOffset,
+      timeMs: nowMs,
+      position: segment.length,
+      fingerprint: scalars.nextFingerprint,
+    };
+    scalars.index = indexWith(scalars.index, start);
+    // Anybody can read fingerprints. If they covered the records, they would confirm guesses of forbidden events.
+    const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
+    const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
+    const length = PIECE_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
+    segment.length += length;
+    segment.lastTimeMs = nowMs;
+    this.length += length;
+    scalars.firstTimeMs = this.isEmpty ? nowMs : scalars.firstTimeMs;
+    scalars.nextOffset += count;
+    scalars.nextFingerprint = fingerprint;
+    return checksum;
+  }
+
+  /** Deletes the segments that end at or before the offset. */
+  deleteBefore(offset: number): void {
+    const { scalars } = this;
+    const segments = this.#segments;
+    while (segments.length > 0 && this.oldestSegmentEnd <= offset) {
+      const oldest = segments.shift() ?? fail('the topic has no segment');
+      this.#files.delete(this.fileNameOf(oldest));
+      this.length -= oldest.length + oldest.indexLength;
+      scalars.deletedTimeMs = oldest.lastTimeMs;
+      scalars.firstOffset = segments[0]?.firstOffset ?? scalars.nextOffset;
+      scalars.firstFingerprint = segments[0]?.fingerprint ?? scalars.nextFingerprint;
+      scalars.firstTimeMs = segments[0]?.firstTimeMs ?? 0;
+      scalars.index = segments.length === 0 ? NO_INDEX : scalars.index;
+      scalars.losses = scalars.losses.filter(({ segmentOffset }) => segmentOffset !== oldest.firstOffset);
+    }
+  }
+
+  /** Makes the oldest messages unreadable. Their bytes go with their segment. */
+  cut(cut: Cut): void {
+    Object.assign(this.scalars, cut);
+  }
+
+  /** The offset behind the segments that have only messages from before the time. */
+  endOfSegmentsBefore(timeMs: number): number {
+    return this.#segments.find(({ lastTimeMs }) => lastTimeMs >= timeMs)?.firstOffset ?? this.nextOffset;
+  }
+
+  /** The number of the segment that has the offset. */
+  segmentNumberOf(offset: number): number {
+    const segments = this.#segments;
+    return countWhile(segments.length, (at) => itemAt(segments, at).firstOffset <= offset) - 1;
+  }
+
+  /** Whether the loss describes a part of a present segment. */
+  covers({ segmentOffset, segmentFingerprint, position, end, firstOffset, nextOffset }: Loss): boolean {
+    const at = this.segmentNumberOf(segmentOffset);
+    const segment = this.#segments[at];
+    const endOffset = this.#segments[at + 1]?.firstOffset ?? this.nextOffset;
+    return (
+      segment?.firstOffset === segmentOffset &&
+      segment.fingerprint === segmentFingerprint &&
+      position < end &&
+      end <= segment.length + segment.indexLength &&
+      segmentOffset <= firstOffset &&
+      firstOffset <= nextOffset &&
+      nextOffset <= endOffset
+    );
+  }
+
+  /** From now on nobody reads these messages, even from an intact copy. @param loss one that the log `covers`. */
+  giveUp(loss: Loss): void {
+    this.#files.giveUp(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
+    this.scalars.losses = joinedLosses([...this.scalars.losses, loss]);
+  }
+
+  lossAt(offset: number): Loss | undefined {
+    const { losses } = this.scalars;
+    const loss = losses[countWhile(losses.length, (at) => itemAt(losses, at).nextOffset <= offset)];
+    return loss !== undefined && loss.firstOffset <= offset ? loss : undefined;
+  }
+
+  /** The first offset from this one on whose message was not given up, or the end of the topic. */
+  skipLost(offset: number): number {
+    let next = offset;
+    for (let loss = this.lossAt(next); loss !== undefined; loss = this.lossAt(next)) {
+      next = loss.nextOffset;
+    }
+    return next;
+  }
+
+  /** The number of messages from this offset on that were given up. */
+  lostCountFrom(offset: number): number {
+    const countOf = (loss: Loss): number => Math.max(0, loss.nextOffset - Math.max(offset, loss.firstOffset));
+    return this.scalars.losses.reduce((sum, loss) => sum + countOf(loss), 0);
+  }
+
+  fileNameOf({ firstOffset }: Pick<Segment, 'firstOffset'>): string {
+    return `topic-${this.scalars.topicId}-${firstOffset}.seg`;
+  }
+
+  #segmentFor(nowMs: number, { maxAgeMs, maxBytes }: Parameters<TopicLog['append']>[3]): Segment {
+    const { scalars } = this;
+    const last = this.#segments.at(-1);
+    if (last !== undefined) {
+      const maxLength = Math.min(MAX_SEGMENT_LENGTH, (maxBytes ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT);
+      const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
+      // While a consumer keeps old messages, short segments would free nothing, and pile up.
+      const isHeldBack = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
+      if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isHeldBack)) {
+        return last;
+      }
+      this.#files.append(this.fileNameOf(last), scalars.index);
+      last.indexLength = PIECE_HEADER_LENGTH + scalars.index.length;
+      this.length += last.indexLength;
+    }
+    const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;
+    const segment = { firstOffset, firstTimeMs: nowMs, fingerprint, lastTimeMs: nowMs, length: 0, indexLength: 0 };
+    this.#segments.push(segment);
+    scalars.index = NO_INDEX;
+    return segment;
+  }
+}

@@ -1,0 +1,478 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, answers
+ * and the leader's notes use it. See ADR 262.
+ */
+
+import type { ServiceFiles } from '@aeron/cluster';
+import { PIECE_HEADER_LENGTH } from '@aeron/cluster/internal';
+import { fail } from '@aeron/core/internal';
+import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import {
+  BATCH_HEADER_LENGTH,
+  Batch,
+  type Boundary,
+  blockCountOf,
+  blockStartOf,
+  countWhile,
+  indexWith,
+  itemAt,
+} from './segment-format.ts';
+import { type Consumer, neededOffsetOf, offsetOf, rejectGone, type Topic } from './topic.ts';
+import type { Cut, KnownPlace, TopicLog } from './topic-log.ts';
+
+const CACHE_LENGTH = 16 * 1024 ** 2;
+/** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
+const CACHED_BATCH_LENGTH = 200;
+const CACHED_RECORD_LENGTH = 8;
+/** An error names damage that goes on for up to this many blocks as one range. */
+const MAX_NAMED_GAP_COUNT = 32;
+const FOREIGN_PROBLEM = 'the bytes belong to another topic or history';
+
+export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
+
+/** Batches that this member can't read. Their neighbours tell which offsets they have. */
+interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
+  /** None of its messages is newer. */
+  readonly timeMs: number;
+  readonly segmentNumber: number;
+  readonly position: number;
+  readonly end: number;
+}
+
+type Stretch = Batch | Gap;
+
+/** The stretches between two boundaries, without holes. */
+interface Block {
+  readonly stretches: readonly Stretch[];
+  readonly end: Boundary;
+}
+
+interface Cached {
+  readonly block?: Block;
+  readonly index?: Buffer;
+  readonly memoryLength: number;
+}
+
+/** The blocks and indexes that were read last, of all topics. */
+export class BlockCache {
+  readonly #entries = new Map<string, Cached>();
+  #length = 0;
+
+  get(key: string): Cached | undefined {
+    const cached = this.#entries.get(key);
+    if (cached !== undefined) {
+      this.#entries.delete(key);
+      this.#entries.set(key, cached);
+    }
+    return cached;
+  }
+
+  set(key: string, cached: Cached): void {
+    this.#length += cached.memoryLength - (this.get(key)?.memoryLength ?? 0);
+    this.#entries.set(key, cached);
+    for (const [oldestKey, oldest] of this.#length > CACHE_LENGTH ? this.#entries : []) {
+      if (this.#length <= CACHE_LENGTH || oldest === cached) {
+        return;
+      }
+      this.#entries.delete(oldestKey);
+      this.#length -= oldest.memoryLength;
+    }
+  }
+}
+
+/**
+ * The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time.
+ */
+const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
+
+/** Use it for one call. It remembers its last block, and would not notice that a repair has changed that. */
+export class TopicReader {
+  readonly topic: Topic;
+  /** The bytes that it has read from the disk. */
+  readLength = 0;
+  readonly #log: TopicLog;
+  readonly #files: ReadFiles;
+  readonly #cache: BlockCache;
+  #last: readonly Stretch[] = [];
+
+  constructor(files: ReadFiles, cache: BlockCache, topic: Topic) {
+    this.topic = topic;
+    this.#log = topic.log;
+    this.#files = files;
+    this.#cache = cache;
+  }
+
+  /** @param offset of a retained message that was not given up. @returns undefined if its batch is damaged. */
+  batchAt(offset: number): Batch | undefined {
+    const stretch = this.#stretchAt(offset);
+    return stretch instanceof Batch ? stretch : undefined;
+  }
+
+  /** Like `batchAt`. @throws Rejection BEING_REPAIRED or MESSAGES_DAMAGED. */
+  requireBatchAt(offset: number): Batch {
+    const stretch = this.#stretchAt(offset);
+    if (stretch instanceof Batch) {
+      return stretch;
+    }
+    const gap = this.#gapAt(offset, stretch);
+    const { firstOffset, problem } = this.#damageOf(gap);
+    let { nextOffset } = gap;
+    for (let count = 1; count < MAX_NAMED_GAP_COUNT && nextOffset < this.#log.nextOffset; count++) {
+      const next = this.#stretchAt(nextOffset);
+      if (next instanceof Batch || this.#log.lossAt(nextOffset) !== undefined) {
+        break;
+      }
+      nextOffset = this.#gapAt(nextOffset, next).nextOffset;
+    }
+    const topic = this.topic.name;
+    const data = { topic, firstOffset: Math.max(firstOffset, this.#log.firstOffset), nextOffset };
+    return reject('MESSAGES_DAMAGED', damageText(data, problem), data);
+  }
+
+  /** @param offset from `firstOffset` to `nextOffset`. */
+  placeAt(offset: number): KnownPlace {
+    const { firstOffset, firstFingerprint, nextOffset, nextFingerprint } = this.#log.scalars;
+    if (offset === nextOffset || offset === firstOffset) {
+      return { offset, fingerprint: offset === nextOffset ? nextFingerprint : firstFingerprint };
+    }
+    const stretch = this.#stretchAt(offset);
+    return { offset, fingerprint: offset === stretch.firstOffset ? stretch.fingerprintBefore : stretch.fingerprint };
+  }
+
+  /**
+   * The place at which a loop begins. It never passes over a message without an error.
+   *
+   * @throws Rejection MESSAGES_GONE, HISTORY_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
+   */
+  locate(from: Start, consumer: string | null = null): KnownPlace {
+    const { topic } = this;
+    if (typeof from === 'object' && 'timeMs' in from) {
+      if (from.timeMs <= topic.log.scalars.deletedTimeMs) {
+        rejectGone(topic, `timeMs=${from.timeMs}`, consumer);
+      }
+      const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
+      if (offset < topic.log.nextOffset) {
+        this.requireBatchAt(offset); // a gap hides which of its messages is the first at that time
+      }
+      return this.placeAt(offset);
+    }
+    if (typeof from === 'object' && from.fingerprint !== undefined && from.offset >= topic.log.firstOffset) {
+      const place = { offset: from.offset, fingerprint: from.fingerprint };
+      return this.#isInHistory(place) ? place : rejectOtherHistory(topic, place.offset, consumer);
+    }
+    const offset = offsetOf(topic, from, consumer);
+    this.#requireFingerprintAt(offset);
+    return this.placeAt(offset);
+  }
+
+  /**
+   * Where the topic can begin without the messages from before a time.
+   *
+   * @param keptOffset no message from this offset on may go.
+   * @returns undefined if no message of the oldest segment can go, or if all can.
+   */
+  cutBefore(timeMs: number, keptOffset: number): Cut | undefined {
+    const { firstOffset, oldestSegmentEnd } = this.#log;
+    const offset = Math.min(this.#offsetAt(timeMs), keptOffset);
+    const first = offset > firstOffset && offset < oldestSegmentEnd ? this.#stretchAt(offset) : undefined;
+    if (first === undefined) {
+      return undefined;
+    }
+    if (first instanceof Batch) {
+      const deletedTimeMs = this.#stretchAt(offset - 1).timeMs;
+      const firstFingerprint = this.placeAt(offset).fingerprint;
+      return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
+    }
+    // The times within a gap are unknown, so it goes as a whole.
+    const deletedTimeMs = this.#stretchAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
+    return {
+      firstOffset: first.firstOffset,
+      firstFingerprint: first.fingerprintBefore,
+      firstTimeMs: deletedTimeMs,
+      deletedTimeMs,
+    };
+  }
+
+  /** The time at which a retained message was stored. It is an estimate if the message is damaged. */
+  timeMsAt(offset: number): number {
+    return this.#stretchAt(offset).timeMs;
+  }
+
+  /** The age of the oldest message that the consumer has not done. */
+  lagMsOf(consumer: Consumer, nowMs: number): number {
+    const log = this.#log;
+    const offset = log.skipLost(Math.max(neededOffsetOf(consumer), log.firstOffset));
+    if (offset >= log.nextOffset) {
+      return 0;
+    }
+    const known = knownTimes.get(consumer);
+    const timeMs = known?.offset === offset ? known.timeMs : this.#stretchAt(offset).timeMs;
+    knownTimes.set(consumer, { offset, timeMs });
+    return Math.max(0, nowMs - timeMs);
+  }
+
+  /** The known damage of the topic counts as being repaired, until the other members have answered again. */
+  askAgain(): void {
+    for (const segment of this.#log.segments) {
+      this.#files.askAgain(this.#log.fileNameOf(segment));
+    }
+  }
+
+  /**
+   * Reads the block that has this offset from the disk, and after the last block of a segment also the index.
+   *
+   * @returns the damage that was not given up, and the first offset of the next block.
+   * @throws Rejection BEING_REPAIRED.
+   */
+  verifyBlockAt(offset: number): { readonly damage: readonly Damage[]; readonly nextOffset: number } {
+    const segmentNumber = this.#log.segmentNumberOf(offset);
+    const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
+    const { stretches, end } = this.#blockOf(
+      segmentNumber,
+      (start) => start.offset <= offset,
+      () => false,
+    );
+    const gaps = stretches.filter((each): each is Gap => !(each instanceof Batch));
+    if (end.position === length && indexLength > 0 && this.#storedIndexOf(segmentNumber) === undefined) {
+      gaps.push(gapBetween(segmentNumber, end, { ...end, position: length + indexLength }));
+    }
+    const news = gaps.flatMap((gap) => this.#withoutLosses(gap));
+    return { damage: news.map((gap) => this.#damageOf(gap)), nextOffset: end.offset };
+  }
+
+  /** The fingerprints among messages that were given up are unknown for good, so such a place is taken on trust. */
+  #isInHistory({ offset, fingerprint }: KnownPlace): boolean {
+    if (offset > this.#log.nextOffset) {
+      return false;
+    }
+    this.#requireFingerprintAt(offset);
+    const isAmongLost = this.#log.lossAt(offset) !== undefined && this.#stretchAt(offset).firstOffset < offset;
+    return isAmongLost || this.placeAt(offset).fingerprint === fingerprint;
+  }
+
+  /** Of a gap, only the two ends have a known fingerprint. */
+  #requireFingerprintAt(offset: number): void {
+    const log = this.#log;
+    const isStored = offset > log.firstOffset && offset < log.nextOffset && log.lossAt(offset) === undefined;
+    if (isStored && this.#stretchAt(offset).firstOffset < offset) {
+      this.requireBatchAt(offset);
+    }
+  }
+
+  #gapAt(offset: number, whole: Gap): Gap {
+    return this.#withoutLosses(whole).find(({ nextOffset }) => offset < nextOffset) ?? whole;
+  }
+
+  /** The parts of a gap that are not given up yet. Their fingerprints at a loss are never used. */
+  #withoutLosses(gap: Gap): Gap[] {
+    const { firstOffset } = itemAt(this.#log.segments, gap.segmentNumber);
+    const parts: Gap[] = [];
+    let rest = gap;
+    for (const loss of this.#log.scalars.losses) {
+      if (loss.segmentOffset === firstOffset && loss.position < rest.end && rest.position < loss.end) {
+        parts.push({ ...rest, end: loss.position, nextOffset: loss.firstOffset });
+        rest = { ...rest, position: loss.end, firstOffset: loss.nextOffset };
+      }
+    }
+    return [...parts, rest].filter(({ position, end }) => position < end);
+  }
+
+  /** @throws Rejection BEING_REPAIRED. */
+  #damageOf(gap: Gap): Damage {
+    const log = this.#log;
+    const segment = itemAt(log.segments, gap.segmentNumber);
+    const { position, end, firstOffset, nextOffset, fingerprint } = gap;
+    const state = this.#files.damageAt(log.fileNameOf(segment), position);
+    if (state?.isRepairing) {
+      reject(
+        'BEING_REPAIRED',
+        `the member is repairing these messages: topic=${this.topic.name} offset=${firstOffset}`,
+      );
+    }
+    const file = { segmentOffset: segment.firstOffset, segmentFingerprint: segment.fingerprint, position, end };
+    return {
+      ...file,
+      firstOffset,
+      nextOffset,
+      fingerprint,
+      mayHaveCopy: state?.mayHaveCopy ?? true,
+      problem: (state?.problem ?? FOREIGN_PROBLEM).slice(0, LONGEST_MESSAGE),
+    };
+  }
+
+  /** The offset of the first retained message that may be as new as the time, or `nextOffset`. */
+  #offsetAt(timeMs: number): number {
+    const log = this.#log;
+    const segmentOffset = log.endOfSegmentsBefore(timeMs);
+    if (segmentOffset === log.nextOffset) {
+      return segmentOffset;
+    }
+    const { stretches, end } = this.#blockOf(
+      log.segmentNumberOf(segmentOffset),
+      (start) => start.timeMs < timeMs,
+      (cached) => cached.every((each) => each instanceof Batch),
+    );
+    return Math.max(log.firstOffset, stretches.find((each) => each.timeMs >= timeMs)?.firstOffset ?? end.offset);
+  }
+
+  #stretchAt(offset: number): Stretch {
+    const known = findStretch(this.#last, offset);
+    if (known !== undefined) {
+      return known;
+    }
+    // A cached gap is read again, because it may have been repaired.
+    this.#last = this.#blockOf(
+      this.#log.segmentNumberOf(offset),
+      (start) => start.offset <= offset,
+      (cached) => findStretch(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
+    ).stretches;
+    return findStretch(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
+  }
+
+  /** The last block of the segment whose start `isReached`, or else the first one. */
+  #blockOf(
+    segmentNumber: number,
+    isReached: (start: Boundary) => boolean,
+    isUsable: (cached: readonly Stretch[]) => boolean,
+  ): Block {
+    const index = this.#indexOf(segmentNumber);
+    const blockCount = blockCountOf(index);
+    const at = Math.max(0, countWhile(blockCount, (each) => isReached(blockStartOf(index, each))) - 1);
+    const start = blockStartOf(index, at);
+    const end = at + 1 < blockCount ? blockStartOf(index, at + 1) : this.#endOf(segmentNumber);
+    const key = `${this.#fileNameOf(segmentNumber)} ${start.position}`;
+    const found = this.#cache.get(key)?.block;
+    const cached =
+      found !== undefined && found.end.position <= end.position && isUsable(found.stretches) ? found : undefined;
+    if (cached?.end.position === end.position) {
+      return cached;
+    }
+    // The last block of a topic grows, so only its new part is read.
+    const stretches = (cached?.stretches ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
+    const heapLength = CACHED_BATCH_LENGTH * stretches.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
+    const block = { stretches, end };
+    const bytesLength = stretches.some((each) => each instanceof Batch) ? end.position - start.position : 0;
+    this.#cache.set(key, { block, memoryLength: bytesLength + Math.min(heapLength, CACHE_LENGTH / 2) });
+    return block;
+  }
+
+  /** @param onBatch gets the start of each intact batch. */
+  #scan(segmentNumber: number, start: Boundary, end: Boundary, onBatch?: (start: Boundary) => void): Stretch[] {
+    const stretches: Stretch[] = [];
+    let known = start;
+    this.readLength += end.position - start.position;
+    for (const piece of this.#files.scan(this.#fileNameOf(segmentNumber), start.position, end.position)) {
+      if (piece.bytes === undefined || piece.bytes.length < BATCH_HEADER_LENGTH) {
+        continue;
+      }
+      const batch = new Batch(bufferOf(piece.bytes));
+      const { firstOffset, nextOffset, timeMs, fingerprintBefore, fingerprint } = batch;
+      const before = { offset: firstOffset, timeMs, position: piece.position, fingerprint: fingerprintBefore };
+      const after = { offset: nextOffset, timeMs, position: piece.end, fingerprint };
+      if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
+        // The checksum is right, so the piece is from a file of the same name. Its neighbours can't be trusted either.
+        this.#reportForeign(segmentNumber, piece.position);
+        return [gapBetween(segmentNumber, start, end)];
+      }
+      if (known.position < before.position) {
+        stretches.push(gapBetween(segmentNumber, known, before));
+      }
+      stretches.push(batch);
+      onBatch?.(before);
+      known = after;
+    }
+    return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
+  }
+
+  /** Begins the repair. A scan notices pieces of another history only where they meet its own, or at the end. */
+  #reportForeign(segmentNumber: number, position: number): void {
+    const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
+    const name = this.#fileNameOf(segmentNumber);
+    if (this.#files.damageAt(name, position) === undefined) {
+      this.readLength += length;
+      this.#files.scan(name, 0, length + indexLength);
+    }
+  }
+
+  #indexOf(segmentNumber: number): Buffer {
+    if (itemAt(this.#log.segments, segmentNumber).indexLength === 0) {
+      return bufferOf(this.#log.scalars.index);
+    }
+    const name = this.#fileNameOf(segmentNumber);
+    const cached = this.#cache.get(name)?.index;
+    if (cached !== undefined) {
+      return cached;
+    }
+    const stored = this.#storedIndexOf(segmentNumber);
+    const key = stored === undefined ? `${name} rebuilt` : name;
+    const index = stored ?? this.#cache.get(key)?.index ?? this.#rebuiltIndexOf(segmentNumber);
+    this.#cache.set(key, { index, memoryLength: CACHED_BATCH_LENGTH + index.length });
+    return index;
+  }
+
+  /** @returns undefined if it is damaged. */
+  #storedIndexOf(segmentNumber: number): Buffer | undefined {
+    const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
+    const bytes = this.#files.scan(this.#fileNameOf(segmentNumber), length, length + indexLength)[0]?.bytes;
+    const index =
+      bytes !== undefined && PIECE_HEADER_LENGTH + bytes.length === indexLength ? bufferOf(bytes) : undefined;
+    return index !== undefined && blockStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
+  }
+
+  /** A damaged index costs no message, because the batches have all that it says. */
+  #rebuiltIndexOf(segmentNumber: number): Buffer {
+    const { firstOffset: offset, firstTimeMs: timeMs, fingerprint } = itemAt(this.#log.segments, segmentNumber);
+    const start = { offset, timeMs, position: 0, fingerprint };
+    const starts: Boundary[] = [start];
+    const stretches = this.#scan(segmentNumber, start, this.#endOf(segmentNumber), (each) => starts.push(each));
+    return bufferOf((stretches.length > 1 ? starts : [start]).reduce<Uint8Array>(indexWith, new Uint8Array(0)));
+  }
+
+  #endOf(segmentNumber: number): Boundary {
+    const { segments, end } = this.#log;
+    const { lastTimeMs: timeMs, length: position } = itemAt(segments, segmentNumber);
+    const next = segments[segmentNumber + 1];
+    return { offset: next?.firstOffset ?? end.offset, timeMs, position, fingerprint: (next ?? end).fingerprint };
+  }
+
+  #fileNameOf(segmentNumber: number): string {
+    return this.#log.fileNameOf(itemAt(this.#log.segments, segmentNumber));
+  }
+}
+
+function findStretch(stretches: readonly Stretch[], offset: number): Stretch | undefined {
+  const found = stretches[countWhile(stretches.length, (at) => itemAt(stretches, at).nextOffset <= offset)];
+  return found !== undefined && found.firstOffset <= offset ? found : undefined;
+}
+
+/** Whether two boundaries are the same one, or have messages between them. */
+function mayPrecede(first: Boundary, second: Boundary): boolean {
+  return first.position === second.position
+    ? first.offset === second.offset && first.fingerprint === second.fingerprint
+    : first.offset < second.offset;
+}
+
+function gapBetween(segmentNumber: number, start: Boundary, end: Boundary): Gap {
+  return {
+    firstOffset: start.offset,
+    nextOffset: end.offset,
+    timeMs: end.timeMs,
+    fingerprintBefore: start.fingerprint,
+    fingerprint: end.fingerprint,
+    segmentNumber,
+    position: start.position,
+    end: end.position,
+  };
+}
+
+function rejectOtherHistory({ name, log }: Topic, offset: number, consumer: string | null): never {
+  const facts = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
+  const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
+  const advice =
+    consumer === null
+      ? 'To go on, read from "start", "now" or a time'
+      : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
+  return reject('HISTORY_CHANGED', `the topic has other messages before this place: ${facts}. ${cause}. ${advice}`);
+}

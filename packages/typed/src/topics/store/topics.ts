@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: Apache-2.0
+/** All topics of a service. Each change goes through here, so that shares, timers and waiting readers follow it. */
+import { hash as digest } from 'node:crypto';
+import type { Moment } from '@aeron/cluster/internal';
+import { assert, mix, mixText } from '@aeron/core/internal';
+import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
+import { Shares } from '../../machine/shares.ts';
+import { Grants } from './grants.ts';
+import { Holdings } from './holdings.ts';
+import { NoteQueue } from './note-queue.ts';
+import { OUTLINED_LENGTH, outlineRowsOf } from './outline.ts';
+import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
+import {
+  type Consumer,
+  DEFAULT_SETTINGS,
+  type DeadLetters,
+  type Publisher,
+  type RootTopic,
+  type SharedConsumer,
+  settingsInForce,
+  type Topic,
+} from './topic.ts';
+import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
+import { BlockCache, type ReadFiles, TopicReader } from './topic-reader.ts';
+
+/** The `maxBytes` of the dead letters of a topic that has none. */
+const DEAD_LETTERS_LENGTH = 1024 ** 3;
+/**
+ * Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic.
+ */
+const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
+
+export type TopicFiles = WrittenFiles & ReadFiles;
+
+export interface TopicScalars {
+  /** A rule that has changed since the first release asks this. */
+  readonly engineLevel: number;
+  isLevelHeld: boolean;
+  readonly memberSecret: string;
+  readonly diskLength: number;
+  readonly reserveLength: number;
+  resultHash: number;
+  lastTopicId: number;
+  /** The last epoch of a single consumer, or lease of a shared one. */
+  lastToken: number;
+  /** When the timer of the topics expires; null if it is not set. */
+  topicTimerMs: number | null;
+  readonly diskLevel: number;
+}
+
+export class Topics {
+  readonly all = new Map<string, Topic>();
+  readonly grants = new Grants();
+  readonly notes = new NoteQueue();
+  readonly holdings: Holdings;
+  readonly scalars: TopicScalars;
+  /** The topics that the present entry has changed. */
+  readonly changed = new Set<Topic>();
+  /** The shared consumers that the present entry has to serve when it ends. */
+  readonly dueWork = new Set<SharedConsumer>();
+  /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
+  rightsChangeCount = 0;
+  /** The earliest time for which the present entry needs the timer. */
+  wakeAtMs = Number.POSITIVE_INFINITY;
+  readonly #files: TopicFiles;
+  readonly #keys: IdempotencyKeys;
+  readonly #cache = new BlockCache();
+
+  constructor(files: TopicFiles, keys: IdempotencyKeys, scalars: TopicScalars) {
+    this.#files = files;
+    this.#keys = keys;
+    this.scalars = scalars;
+    this.holdings = new Holdings(scalars);
+  }
+
+  /** For the hash tables of keys. No client can learn it. */
+  get keySeed(): number {
+    return mixText(0, this.scalars.memberSecret);
+  }
+
+  /** @throws Rejection UNKNOWN_TOPIC. */
+  get(name: string): Topic {
+    return this.all.get(name) ?? reject('UNKNOWN_TOPIC', `there is no such topic: topic=${name}`);
+  }
+
+  create(given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>, moment: Moment): RootTopic {
+    return this.add({
+      ...given,
+      ...this.#emptyState(moment),
+      hasOtherPublishers: false,
+      published: new Map(),
+      deadLetters: new Map(),
+    });
+  }
+
+  createDeadLetters(root: RootTopic, consumerName: string, owner: string, moment: Moment): DeadLetters {
+    return this.add({
+      kind: 'deadLetters',
+      name: deadLetterTopicOf(root.name, consumerName),
+      owner,
+      settings: { ...DEFAULT_SETTINGS, maxBytes: root.settings.maxBytes ?? DEAD_LETTERS_LENGTH, keepUnread: true },
+      ...this.#emptyState(moment),
+      root,
+      consumerName,
+      sentBackOffset: 0,
+      doneOffset: 0,
+    });
+  }
+
+  /** Adds a topic that is new, or comes from a snapshot. */
+  add<Kind extends Topic>(topic: Kind): Kind {
+    assert(!this.all.has(topic.name), `a topic is added twice: topic=${topic.name}`);
+    this.all.set(topic.name, topic);
+    this.holdings.addTopic(topic);
+    if (topic.kind === 'deadLetters') {
+      topic.root.deadLetters.set(topic.consumerName, topic);
+    }
+    return topic;
+  }
+
+  openLog(scalars: LogScalars, segments?: readonly SegmentRow[]): TopicLog {
+    return new TopicLog(this.#files, scalars, segments);
+  }
+
+  /** Nothing that is replicated may depend on what it reads. */
+  readerOf(topic: Topic): TopicReader {
+    return new TopicReader(this.#files, this.#cache, topic);
+  }
+
+  configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
+    topic.settings = settings;
+    this.expire(topic, nowMs);
+    // Dead letters have the access and the age of their topic. The timer deletes them, because there can be many.
+    for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
+      this.#afterChange(dead, nowMs);
+    }
+  }
+
+  /** Deletes a topic with its consumers, its ids and its dead letters. */
+  delete(topic: Topic, nowMs: number): void {
+    for (const consumer of topic.consumers.values()) {
+      this.#removeConsumer(topic, consumer);
+    }
+    if (topic.kind === 'deadLetters') {
+      assert(topic.root.consumers.get(topic.consumerName)?.kind !== 'shared', 'a consumer would lose its dead letters');
+      topic.root.deadLetters.delete(topic.consumerName);
+    } else {
+      topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
+    }
+    this.deleteBefore(topic, topic.log.nextOffset, nowMs);
+    this.#keys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
+    this.holdings.removeTopic(topic);
+    this.all.delete(topic.name);
+  }
+
+  append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
+    let rows: Uint8Array | undefined;
+    for (const consumer of topic.consumers.values()) {
+      // A consumer that keeps up needs no note.
+      if (consumer.kind === 'shared' && consumer.outline.nextOffset === topic.log.nextOffset) {
+        const room = Math.max(0, this.holdings.outlineLimitOf(consumer) - consumer.outline.count);
+        rows ??= outlineRowsOf(records, count, moment.nowMs);
+        consumer.outline.add(rows.subarray(0, OUTLINED_LENGTH * room));
+        this.holdings.recountConsumer(consumer);
+        if (consumer.deliveries.workers.open.size > 0) {
+          this.dueWork.add(consumer);
+        }
+      }
+    }
+    const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
+    this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
+    this.holdings.onAppend(topic, publisher);
+    this.#afterChange(topic, moment.nowMs);
+  }
+
+  deleteBefore(topic: Topic, offset: number, nowMs: number): void {
+    topic.log.deleteBefore(offset);
+    this.onProgress(topic, nowMs);
+  }
+
+  /** Deletes the messages that are too old. */
+  expire(topic: Topic, nowMs: number): void {
+    const { firstOffset } = topic.log;
+    if (deleteByAge(topic, nowMs)) {
+      this.notes.ask({ owner: topic.owner, topic: topic.name, consumer: null });
+    }
+    topic.dueMs = null;
+    this.#afterChange(topic, nowMs, firstOffset);
+  }
+
+  /** Applies the note that `expire` has asked for. */
+  cut(topic: Topic, cut: Cut | null, nowMs: number): void {
+    if (cut !== null && mayCut(topic, cut, nowMs)) {
+      const { firstOffset } = topic.log;
+      topic.log.cut(cut);
+      topic.dueMs = null;
+      this.#afterChange(topic, nowMs, firstOffset);
+    }
+  }
+
+  /** A consumer of the topic has moved or gone, so retention may be able to delete more. */
+  onProgress(topic: Topic, nowMs: number): void {
+    topic.isHeldBack = false;
+    this.#afterChange(topic, nowMs);
+  }
+
+  addConsumer<Kind extends Consumer>(topic: Topic, consumer: Kind): Kind {
+    assert(!topic.consumers.has(consumer.name), `a consumer is added twice: consumer=${consumer.name}`);
+    topic.consumers.set(consumer.name, consumer);
+    this.holdings.addConsumer(topic, consumer);
+    return consumer;
+  }
+
+  dropConsumer(topic: Topic, consumer: Consumer, nowMs: number): void {
+    this.#removeConsumer(topic, consumer);
+    this.onProgress(topic, nowMs);
+  }
+
+  /** Makes the heir the owner of the topic, and of each of its consumers, that the caller has owned. */
+  passOn(topic: Topic, caller: string, heir: string): void {
+    for (const consumer of topic.consumers.values()) {
+      if (consumer.owner === caller) {
+        this.holdings.removeConsumer(topic, consumer);
+        consumer.owner = heir;
+        this.holdings.addConsumer(topic, consumer);
+      }
+    }
+    if (topic.owner === caller) {
+      this.holdings.removeTopic(topic);
+      topic.owner = heir;
+      if (topic.kind === 'messages') {
+        topic.isOwnerMember = false;
+      }
+      this.holdings.addTopic(topic);
+    }
+  }
+
+  /** The readers of any topic may have lost their access. */
+  onRightsChange(): void {
+    this.rightsChangeCount++;
+    this.all.forEach((topic) => void this.changed.add(topic));
+  }
+
+  wakeAt(dueMs: number | null): void {
+    this.wakeAtMs = Math.min(this.wakeAtMs, dueMs ?? this.wakeAtMs);
+  }
+
+  /** An epoch or a lease. It begins at the time, so that it also grows across a restore. */
+  nextToken(nowMs: number): number {
+    this.scalars.lastToken = Math.max(this.scalars.lastToken + 1, 1000 * nowMs);
+    return this.scalars.lastToken;
+  }
+
+  /** Frees the names of the instances that were connected through this session, and ends the credits of its workers. */
+  onSessionClose(sessionId: number): void {
+    for (const topic of this.all.values()) {
+      for (const consumer of topic.consumers.values()) {
+        if (consumer.kind === 'single' && consumer.sessionId === sessionId) {
+          consumer.sessionId = null;
+          this.changed.add(topic);
+        } else if (consumer.kind === 'shared' && consumer.deliveries.workers.instances.size > 0) {
+          consumer.deliveries.workers.onSessionClose(sessionId);
+          this.holdings.recountConsumer(consumer);
+        }
+      }
+    }
+  }
+
+  #emptyState({ nowMs, logPosition }: Moment) {
+    const topicId = ++this.scalars.lastTopicId;
+    const text = `${this.scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
+    const log = this.openLog(TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16)));
+    return { setBy: {}, dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerShares: new Shares() };
+  }
+
+  #removeConsumer(topic: Topic, consumer: Consumer): void {
+    topic.consumers.delete(consumer.name);
+    if (consumer.kind === 'shared') {
+      this.dueWork.delete(consumer);
+    }
+    this.holdings.removeConsumer(topic, consumer);
+  }
+
+  /** @param firstOffset that of the topic before the change. */
+  #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset): void {
+    deleteBySize(topic);
+    if (topic.log.scalars.firstOffset !== firstOffset) {
+      for (const consumer of topic.consumers.values()) {
+        if (consumer.kind === 'shared' && consumer.deliveries.lowestOffset < topic.log.firstOffset) {
+          this.dueWork.add(consumer);
+        }
+      }
+    }
+    this.holdings.onDeletion(topic, nowMs);
+    this.changed.add(topic);
+    const dueMs = nextExpiryOf(topic, nowMs);
+    if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
+      topic.dueMs = dueMs;
+      this.wakeAt(dueMs);
+    }
+    if (topic.kind === 'deadLetters') {
+      this.wakeAt(this.holdings.dueMs);
+    }
+  }
+}
+
+function segmentLimitsOf(topic: Topic): Pick<TopicSettings, 'maxAgeMs' | 'maxBytes'> {
+  if (topic.kind !== 'deadLetters') {
+    return topic.settings;
+  }
+  const { maxAgeMs, maxBytes } = settingsInForce(topic);
+  return { maxAgeMs, maxBytes: Math.min(maxBytes ?? Number.POSITIVE_INFINITY, SMALL_TOPIC_LENGTH) };
+}
