@@ -21,7 +21,8 @@ import { type Usage, usageText } from '../machine/shares.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { shownConsumers, shownTopics } from '../topics/service/topic-usage.ts';
 import { timedInfoOf } from '../topics/store/consumer-waits.ts';
-import type { Call, Requests } from './requests.ts';
+import type { Call } from './request-listener.ts';
+import type { Requests } from './requests.ts';
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** A lag in seconds grows while nothing happens. */

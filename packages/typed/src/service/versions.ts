@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
+/** Decides which rules apply. A member that lacks them stops, because other rules would give another state. */
 import { AgentTerminationError } from '@aeron/core';
 import { type Announcement, outlineDifferences, outlineOf, type Rules, versionsOf } from '@aeron/services/internal';
 import type { ServiceState } from '../state/service-state.ts';
@@ -32,6 +32,12 @@ export function nextVersion(newest: Rules, { engine, scalars }: ServiceState): N
   }
   const { version, needsActivation } = next;
   return { fromVersion, version, outline: outlineOf(next), needsActivation, engineLevel };
+}
+
+/** The announcements that name a version of the service. The others name only a feature level. */
+export function announcedVersions({ announcements }: ServiceState): Announcement[] {
+  const all = Array.from(announcements.values(), ({ announcement }) => announcement);
+  return all.filter(({ version }) => version !== NO_VERSION.version);
 }
 
 /** The highest engine level that all voters have announced; 0 if one has not, or if they disagree on who votes. */

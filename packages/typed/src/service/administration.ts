@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The calls with which an operator reads the status of a service, and changes its limits. */
+
+import type { ClientSession } from '@aeron/cluster';
+import {
+  type BuiltInName,
+  diskLimitsOf,
+  failure,
+  limitProblem,
+  memoryLimitsOf,
+  type Outcome,
+  type Rules,
+  type ServiceStatus,
+  type SetLimit,
+} from '@aeron/services/internal';
+import { checkRequest } from '../topics/service/built-in-commands.ts';
+import { configureEvents } from '../topics/service/topic-commands.ts';
+import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
+import { announcedVersions, requireRules } from './versions.ts';
+
+/** @returns a failure unless the session may make this built-in call. */
+export function permissionOf(dependencies: RequestDependencies, session: ClientSession, name: BuiltInName): Outcome {
+  return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
+}
+
+/** Overrides a limit that the service declares. A length of null restores the declared limit. */
+export function setLimit(
+  dependencies: RequestDependencies,
+  newest: Rules,
+  session: ClientSession,
+  { name, length }: SetLimit,
+): Outcome {
+  const { scalars } = dependencies.state;
+  const permission = permissionOf(dependencies, session, 'setLimit');
+  const problem = limitProblem(name, length);
+  if (permission.code !== null) {
+    return permission;
+  }
+  if (problem !== undefined) {
+    return failure('INVALID_INPUT', problem);
+  }
+  if (scalars.version === 0) {
+    return failure('NOT_READY', 'the first version of the service has not begun');
+  }
+  const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
+  scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
+  const declared = requireRules(newest, scalars.version, scalars.outline, dependencies.cluster.logPosition);
+  dependencies.executor = new Executor(dependencies, declared);
+  configureEvents(dependencies);
+  return { code: null, result: statusOf(dependencies) };
+}
+
+export function statusOf({ executor, state }: RequestDependencies): ServiceStatus {
+  const { scalars } = state;
+  return {
+    version: scalars.version,
+    readyMembers: announcedVersions(state).map(({ memberId, version }) => ({ memberId, version })),
+    failedVersion: scalars.failedVersion,
+    engineLevel: scalars.engineLevel,
+    isLevelHeld: scalars.isLevelHeld,
+    checkpoint: checkpointOf(state),
+    tableMemoryUsed: state.tableMemoryUsed,
+    memoryLimits: memoryLimitsOf(executor.rules),
+    diskLimits: diskLimitsOf(executor.rules),
+  };
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Applies each command exactly once. It stores the answer, and sends that again if the client repeats the command. */
+
+import type { ClientSession } from '@aeron/cluster';
+import { mixText } from '@aeron/core/internal';
+import {
+  ANSWER_HEADER_LENGTH,
+  COMMAND,
+  type Command,
+  decodeRequest,
+  FrozenCopier,
+  idOf,
+  isBuiltInCommand,
+  isList,
+  MAX_LIST_COUNT,
+  MAX_LIST_LENGTH,
+  MAX_VALUE_LENGTH,
+  messageOf,
+} from '@aeron/services/internal';
+import {
+  type Execution,
+  type PackedOutcome,
+  packed,
+  refusal,
+  restored,
+  type StoredOutcome,
+  storable,
+  unpacked,
+  workOfBytes,
+} from '../machine/budgets.ts';
+import { identityOf } from '../machine/identity.ts';
+import type { Reply } from '../machine/replies.ts';
+import { applyStep } from '../topics/service/feeding.ts';
+import type { RequestDependencies } from './executor.ts';
+import { callOf, type RequestListener } from './request-listener.ts';
+import { forgotten, INVALID_MESSAGE } from './screening.ts';
+import { PUBLISH, type TopicCalls } from './topic-calls.ts';
+
+/** A list of commands may do the `maxWork` of this many commands. After that, its other commands are refused. */
+const COMMANDS_OF_WORK = 2;
+const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
+const SKIPPED = refusal(
+  'HANDLER_FAILED',
+  'the service hung on the message with this call, so an operator had it skipped',
+);
+const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
+const copier = new FrozenCopier('result');
+
+export class Commands {
+  /** Set when the handler of a command runs. `Requests` resets it for each message. */
+  hasRun = false;
+  readonly #dependencies: RequestDependencies;
+  readonly #listener: RequestListener;
+  readonly #topics: TopicCalls;
+
+  constructor(dependencies: RequestDependencies, listener: RequestListener, topics: TopicCalls) {
+    this.#dependencies = dependencies;
+    this.#listener = listener;
+    this.#topics = topics;
+  }
+
+  /** A message with one command. @param command undefined if the message is invalid. */
+  onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
+    const outcome = command === undefined ? packed(INVALID) : this.#apply(session, command);
+    this.#dependencies.replies.answerCommand(session, id, outcome);
+  }
+
+  /** A message with a list of commands. Their answers are sent in lists too. */
+  onList(session: ClientSession, messages: readonly unknown[]): void {
+    const { executor, replies, state } = this.#dependencies;
+    const { work } = state;
+    const workEnd = work.total + COMMANDS_OF_WORK * executor.rules.limits.maxWork;
+    let list: Reply | undefined;
+    let room = 0;
+    for (const message of messages) {
+      const request = decodeRequest(message);
+      // A publish is exempt, because a retry would put it out of order. Its length bounds its work.
+      const refused =
+        work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
+      const stored = request?.type === COMMAND ? this.#apply(session, request, refused) : packed(INVALID);
+      // Once the budget is used up, a long stored answer is left out. The client repeats that command later.
+      if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
+        work.total += workOfBytes(stored.length);
+        room -= ANSWER_HEADER_LENGTH + stored.length;
+        if (list === undefined || room < 0) {
+          list = replies.beginList(session);
+          room = MAX_LIST_LENGTH - ANSWER_HEADER_LENGTH - stored.length;
+        }
+        replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored);
+      }
+    }
+  }
+
+  /** Refuses the commands of a message without running a handler. Their repetitions get the same stored refusal. */
+  onSkippedMessage(session: ClientSession, message: unknown): void {
+    for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
+      const request = decodeRequest(each);
+      const stored = request?.type === COMMAND ? this.#apply(session, request, SKIPPED) : packed(SKIPPED);
+      this.#dependencies.replies.answerCommand(session, idOf(each), stored);
+    }
+  }
+
+  /**
+   * @param refused if given, the command does not run, and this is its outcome.
+   * @returns undefined for a late repetition of a command whose caller no longer waits for the answer.
+   */
+  #apply(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
+    const { id, callerId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
+    const { executor, replies, state } = this.#dependencies;
+    const { callers, keys } = state;
+    const { nowMs, rules } = executor;
+    const identity = identityOf(session);
+    const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
+    if (caller === undefined) {
+      return packed(refusal('CALLER_FORGOTTEN', forgotten(callerId).message));
+    }
+    if (id < caller.oldestPendingId) {
+      return undefined;
+    }
+    const stored = callers.answerOf(caller, id);
+    if (stored !== undefined) {
+      return restored(stored);
+    }
+    keys.expire(nowMs, rules.limits);
+    const call = callOf('commands', command, identity, key);
+    const apply = (): Execution => {
+      if (isBuiltInCommand(name)) {
+        return this.#topics.applyCommand(session, caller, name, command);
+      }
+      if (step !== undefined) {
+        return applyStep(this.#dependencies, session, step, () => executor.apply('commands', name, input, identity));
+      }
+      return key === null
+        ? executor.apply('commands', name, input, identity)
+        : this.#applyOnce(identity, key, name, input);
+    };
+    const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
+    this.hasRun ||= execution.hasRun === true;
+    // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
+    const outcome = execution.packed ?? packed(execution);
+    callers.store(caller, id, storable(outcome));
+    callers.trim(identity, nowMs, rules.limits);
+    this.#listener.onChange();
+    replies.track(execution, name);
+    return outcome;
+  }
+
+  /** Applies a command that has an idempotency key, unless an earlier call has used that key. */
+  #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
+    const { executor, state } = this.#dependencies;
+    const { keys } = state;
+    const { rules, nowMs } = executor;
+    try {
+      copier.copy(input, 'input', MAX_VALUE_LENGTH);
+    } catch (error) {
+      return refusal('INVALID_INPUT', messageOf(error));
+    }
+    const callHash = mixText(copier.hash, name);
+    const scope = { owner: identity };
+    const first = keys.get(scope, key);
+    if (first !== undefined) {
+      return first.callHash === callHash
+        ? {
+            outcome: unpacked(first.outcome),
+            length: first.outcome.length,
+            isRepeated: true,
+            packed: restored(first.outcome),
+          }
+        : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
+    }
+    const { keyMemoryLength, keyTtlMs } = rules.limits;
+    const usage = keys.makeRoom(scope, nowMs, rules.limits);
+    if (usage.used >= usage.limit) {
+      const details = `keyMemoryLength=${keyMemoryLength} keyTtlMs=${keyTtlMs}`;
+      return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
+    }
+    const execution = executor.apply('commands', name, input, identity);
+    // After these refusals the same call may succeed later, so they do not use up a key.
+    if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED' || execution.outcome.code === 'DISK_FULL') {
+      return execution;
+    }
+    execution.packed = packed(execution);
+    keys.add(scope, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
+    return execution;
+  }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Registers callers. A client sends a hello before its first command, and gets the id that its commands carry. */
+
+import type { ClientSession } from '@aeron/cluster';
+import { FORMATS, fail, newerVersion } from '@aeron/core/internal';
+import { failure, type Hello, PROTOCOL_VERSION } from '@aeron/services/internal';
+import { identityOf } from '../machine/identity.ts';
+import type { RequestDependencies } from './executor.ts';
+
+export function onHello(dependencies: RequestDependencies, session: ClientSession, hello: Hello): void {
+  const { id, protocolVersion, secret } = hello;
+  const { executor, replies, state } = dependencies;
+  const { scalars, callers, earlyHellos } = state;
+  const newer = newerVersion(FORMATS.envelope, protocolVersion);
+  if (newer !== undefined) {
+    // The answer names our protocol version, so that a newer client can repeat its hello in that version.
+    replies.answer(session, id, { ...failure('FORMAT_TOO_NEW', newer.message), data: PROTOCOL_VERSION });
+  } else if (protocolVersion !== PROTOCOL_VERSION) {
+    const details = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
+    replies.answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${details}`));
+  } else if (scalars.version === 0) {
+    earlyHellos.set(session.id, hello);
+  } else {
+    const { nowMs } = executor;
+    callers.add(++scalars.lastCallerId, identityOf(session), secret, nowMs);
+    callers.trim(identityOf(session), nowMs, executor.rules.limits);
+    replies.answer(session, id, { code: null, result: scalars.lastCallerId });
+  }
+}
+
+/** Answers the hellos that arrived before the first version of the service began. */
+export function answerEarlyHellos(dependencies: RequestDependencies): void {
+  const { cluster, state } = dependencies;
+  for (const [sessionId, hello] of state.earlyHellos) {
+    state.earlyHellos.delete(sessionId);
+    onHello(dependencies, cluster.session(sessionId) ?? fail('an early hello has outlived its session'), hello);
+  }
+}

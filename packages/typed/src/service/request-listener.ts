@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How the replicated part of a typed service reports to the part that only one member runs, such as its metrics. */
+
+import type { HandlerCall, HandlerKind, Outcome } from '@aeron/services/internal';
+import type { Execution } from '../machine/budgets.ts';
+
+/** A command, a query or a timer, as it was received. */
+export interface Call {
+  readonly kind: HandlerKind;
+  readonly name: string;
+  readonly caller: string;
+  readonly input: unknown;
+  readonly idempotencyKey: string | null;
+  readonly traceparent: string | undefined;
+}
+
+export interface RequestListener {
+  /** Wraps each call. It must call `execute` once and return its result. A repeated command does not come here. */
+  run(call: Call, execute: () => Execution): Execution;
+  /** Wraps each query about topics in the same way. The outcome is undefined while the query waits. */
+  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
+  /** A version or a feature level has begun, a migration has failed, or an operator has held or released the level. */
+  onSwitch(isUpgrade: boolean): void;
+  /** An operator has accepted the loss of messages. Backups and repairs ask for them until the next snapshot. */
+  onLoss?(): void;
+  /** A command, a timer or a migration has run. */
+  onChange(): void;
+  /** An entry of the log has been applied, and its answers are about to be sent. */
+  onEntryEnd(): void;
+}
+
+export function callOf(
+  kind: HandlerKind,
+  { name, input, traceparent }: Omit<HandlerCall, 'id'>,
+  caller: string,
+  idempotencyKey: string | null = null,
+): Call {
+  return { kind, name, caller, input, idempotencyKey, traceparent };
+}

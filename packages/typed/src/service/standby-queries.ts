@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A standby answers queries from its own state, which may lag. So each answer tells the age of that state. */
+
+import type { ClientSession, StandbyQuery } from '@aeron/cluster';
+import { agedOutcomeFields, failure, type Outcome, QUERY, type Request, STATUS } from '@aeron/services/internal';
+import type { Queries } from './queries.ts';
+import { INVALID_MESSAGE } from './screening.ts';
+
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
+const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
+
+/** @returns undefined while a read waits for messages. */
+export function answerAtStandby(
+  queries: Queries,
+  session: ClientSession,
+  request: Request | undefined,
+  query: StandbyQuery,
+): Outcome | undefined {
+  const { ageMs } = query;
+  if (ageMs === Number.POSITIVE_INFINITY) {
+    return STARTING;
+  }
+  if (request === undefined) {
+    return INVALID_MESSAGE;
+  }
+  if (![QUERY, STATUS].includes(request.type)) {
+    return READ_ONLY;
+  }
+  const outcome = queries.answer(session, request, query);
+  return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Connects the requests of a typed service to the engine of topics, and keeps the reads that wait for messages. */
+
+import type { ClientSession, StandbyQuery } from '@aeron/cluster';
+import {
+  type BuiltInCommand,
+  type BuiltInQuery,
+  type Command,
+  type HandlerCall,
+  type Outcome,
+  POOLS,
+} from '@aeron/services/internal';
+import { type Execution, refusal } from '../machine/budgets.ts';
+import type { Usage } from '../machine/shares.ts';
+import type { Caller } from '../state/service-state.ts';
+import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
+import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
+import { offerNotes } from '../topics/service/leader-notes.ts';
+import { createServiceTopics } from '../topics/service/service-topics.ts';
+import { serveWorkers } from '../topics/service/shared-work.ts';
+import { setTopicsTimer } from '../topics/service/topic-timer.ts';
+import { WaitingReaders } from '../topics/service/waiting-readers.ts';
+import type { RequestDependencies } from './executor.ts';
+import type { RequestListener } from './request-listener.ts';
+
+export const PUBLISH = 'aeron.publish';
+const OUT_OF_ORDER = refusal('OUT_OF_ORDER', 'a later publish of this client has been applied already');
+
+export class TopicCalls {
+  readonly #dependencies: RequestDependencies;
+  readonly #listener: RequestListener;
+  readonly #readers: WaitingReaders;
+
+  constructor(dependencies: RequestDependencies, listener: RequestListener) {
+    this.#dependencies = dependencies;
+    this.#listener = listener;
+    this.#readers = new WaitingReaders(dependencies);
+  }
+
+  /** How much of the quota for waiting reads is in use. */
+  get readerUsage(): Usage {
+    return this.#readers.shares.usage(POOLS.readers.limit);
+  }
+
+  applyCommand(session: ClientSession, caller: Caller, name: BuiltInCommand, command: Command): Execution {
+    const { id } = command;
+    // A publish that one leader refused before logging it can reach the next leader after a later publish.
+    if (name === PUBLISH && id < caller.lastPublishId) {
+      return OUT_OF_ORDER;
+    }
+    caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
+    const execution = applyBuiltIn(this.#dependencies, session, name, command);
+    if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
+      this.#listener.onLoss?.();
+    } else if (name === 'aeron.holdLevel' && execution.outcome.code === null) {
+      this.#listener.onSwitch(false);
+    } else if (name === 'aeron.delete' || name === 'aeron.removeCaller') {
+      createServiceTopics(this.#dependencies.state.topics, this.#dependencies.executor);
+    }
+    return execution;
+  }
+
+  /**
+   * @param atStandby undefined on the leader.
+   * @returns undefined while the query waits for messages.
+   */
+  answerQuery(
+    session: ClientSession,
+    name: BuiltInQuery,
+    { id, input }: Pick<HandlerCall, 'id' | 'input'>,
+    atStandby: StandbyQuery | undefined,
+  ): Outcome | undefined {
+    const origin: QueryOrigin =
+      atStandby === undefined
+        ? { at: 'leader', session, readers: this.#readers, requestId: id }
+        : { at: 'standby', session, query: atStandby };
+    return this.#listener.runTopicQuery(name, () => answerBuiltIn(this.#dependencies, origin, name, input));
+  }
+
+  /** Runs at the end of each entry, before its answers are sent. It hands due messages to workers. */
+  beforeAnswers(): void {
+    if (this.#dependencies.state.topics.dueWork.size > 0) {
+      serveWorkers(this.#dependencies);
+    }
+    setTopicsTimer(this.#dependencies);
+  }
+
+  /** Runs after the answers of an entry are sent. It serves the reads for which the entry has brought messages. */
+  afterAnswers(): void {
+    if (this.#dependencies.state.topics.notes.due.length > 0) {
+      offerNotes(this.#dependencies);
+    }
+    this.#readers.serveWaiting();
+  }
+
+  onSessionClose(sessionId: number): void {
+    this.#readers.onSessionClose(sessionId);
+    this.#readers.serveWaiting();
+  }
+
+  onNewLeader(): void {
+    this.#readers.onNewLeader();
+  }
+}

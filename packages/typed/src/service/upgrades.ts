@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Begins the versions of a service, and raises the feature level. Each member announces what its code can run next, and
+ * an upgrade begins when all voters have announced the same.
+ */
+
+import type { ClientSession } from '@aeron/cluster';
+import { requireLevel } from '@aeron/cluster/internal';
+import {
+  type Activate,
+  type Announce,
+  type Announcement,
+  type FirstVersion,
+  failure,
+  type Outcome,
+  type Rules,
+} from '@aeron/services/internal';
+import { identityOf } from '../machine/identity.ts';
+import { claimServiceTopics } from '../topics/service/service-topics.ts';
+import { configureEvents } from '../topics/service/topic-commands.ts';
+import { permissionOf } from './administration.ts';
+import { Executor, type RequestDependencies } from './executor.ts';
+import { answerEarlyHellos } from './hellos.ts';
+import type { RequestListener } from './request-listener.ts';
+import { agreedLevel, announcedVersions, isAgreed, NO_VERSION, requireRules } from './versions.ts';
+
+export class Upgrades {
+  readonly #dependencies: RequestDependencies;
+  readonly #listener: RequestListener;
+  readonly #newest: Rules;
+  readonly #endEntry: () => void;
+  #isMigrating = false;
+
+  /**
+   * @param newest the newest version that this member's code has.
+   * @param endEntry ends the entry that began a migration. It is called when the migration is over.
+   */
+  constructor(dependencies: RequestDependencies, listener: RequestListener, newest: Rules, endEntry: () => void) {
+    this.#dependencies = dependencies;
+    this.#listener = listener;
+    this.#newest = newest;
+    this.#endEntry = endEntry;
+  }
+
+  /** A migration runs in steps. Until it ends, the entry that began it stays open, and no other entry is applied. */
+  get isMigrating(): boolean {
+    return this.#isMigrating;
+  }
+
+  /** Each leader of a new cluster proposes a first version. Only the first proposal in the log takes effect. */
+  onFirstVersion(first: FirstVersion | undefined): void {
+    const { cluster, state } = this.#dependencies;
+    const { engine, scalars, tables } = state;
+    if (first !== undefined && scalars.version === 0) {
+      const { version, outline, secret } = first;
+      requireLevel(engine, first.engineLevel);
+      scalars.engineLevel = first.engineLevel;
+      const rules = requireRules(this.#newest, version, outline, cluster.logPosition);
+      scalars.memberSecret = secret;
+      scalars.heapLength = first.heapLength;
+      scalars.diskLength = first.diskLength;
+      scalars.reserveLength = first.reserveLength;
+      tables.declare(rules.tables);
+      this.#begin(new Executor(this.#dependencies, rules), outline);
+      this.#listener.onSwitch(false);
+    }
+  }
+
+  /** A member tells which version and feature level its code can run next. */
+  onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
+    const { memberId, fromVersion, version, needsActivation, engineLevel } = announcement;
+    const { cluster, state } = this.#dependencies;
+    const { announcements, scalars } = state;
+    const hasVersion = fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
+    if (session.keyRole === 'replica') {
+      return; // a standby announces too, but an upgrade does not wait for it
+    }
+    // Only members may announce. A forged version would stop all members, now and at each replay of the log.
+    if (secret !== scalars.memberSecret || permissionOf(this.#dependencies, session, 'announce').code !== null) {
+      const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
+      const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
+      // This must not count as a failure of the entry. All answers wait until the members have compared such a
+      // failure, so any client could delay them.
+      cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
+    } else if (hasVersion || engineLevel > scalars.engineLevel) {
+      const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, engineLevel };
+      announcements.set(memberId, { sessionId: session.id, announcement: kept });
+      this.#raiseLevel(kept);
+      if (hasVersion && !needsActivation && isAgreed(announcement, announcedVersions(state))) {
+        this.#upgrade(announcement, () => undefined);
+      }
+    } else {
+      announcements.delete(memberId);
+    }
+  }
+
+  /** An operator begins a version that waits for activation. */
+  onActivate(session: ClientSession, { id, version }: Activate): void {
+    const { replies, state } = this.#dependencies;
+    const { scalars } = state;
+    const answer = (outcome: Outcome): void => replies.answer(session, id, outcome);
+    const permission = permissionOf(this.#dependencies, session, 'activate');
+    const ready = announcedVersions(state).filter((each) => each.version === version);
+    const agreed = ready.find((each) => isAgreed(each, ready));
+    if (permission.code !== null || version === scalars.version) {
+      answer(permission);
+    } else if (version > 0 && version === scalars.failedVersion) {
+      answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
+    } else if (agreed !== undefined) {
+      this.#upgrade(agreed, answer);
+    } else {
+      const details = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
+      answer(failure('NOT_READY', `not all members run this as their next version: ${details}`));
+    }
+  }
+
+  #raiseLevel(latest: Announcement): void {
+    const { announcements, engine, scalars } = this.#dependencies.state;
+    const all = Array.from(announcements.values(), ({ announcement }) => announcement);
+    const level = agreedLevel(latest, all);
+    if (level > scalars.engineLevel && !scalars.isLevelHeld) {
+      requireLevel(engine, level);
+      scalars.engineLevel = level;
+      this.#listener.onSwitch(true);
+    }
+  }
+
+  #upgrade({ version, outline }: Announcement, onEnd: (outcome: Outcome) => void): void {
+    const { cluster, state } = this.#dependencies;
+    const rules = requireRules(this.#newest, version, outline, cluster.logPosition);
+    const executor = new Executor(this.#dependencies, rules, state.tables.copy());
+    this.#isMigrating = true;
+    cluster.continueEntry(this.#migrate(executor, outline, onEnd));
+  }
+
+  *#migrate(executor: Executor, outline: string, onEnd: (outcome: Outcome) => void): Generator<void> {
+    const { announcements, scalars } = this.#dependencies.state;
+    const { version } = executor.rules;
+    const execution = yield* executor.migrate();
+    announcements.clear();
+    const consequence = `version ${version} never begins; repair it under a higher number. Its migration has failed`;
+    if (this.#dependencies.replies.requireSuccess(execution, consequence)) {
+      this.#begin(executor, outline);
+    } else {
+      scalars.failedVersion = version;
+    }
+    onEnd(execution.outcome);
+    this.#listener.onSwitch(true);
+    this.#isMigrating = false;
+    this.#endEntry();
+  }
+
+  #begin(executor: Executor, outline: string): void {
+    const { scalars, topics } = this.#dependencies.state;
+    this.#dependencies.executor = executor;
+    scalars.version = executor.rules.version;
+    scalars.outline = outline;
+    configureEvents(this.#dependencies);
+    claimServiceTopics(topics, executor);
+    answerEarlyHellos(this.#dependencies);
+    this.#listener.onChange();
+  }
+}
