@@ -65,7 +65,7 @@ it('lets no other publication use a relayed session, even with the same name', (
     const [sessionId = -1] = onAnswer.mock.lastCall ?? [];
     const thief = await cluster.connect(await startMachine(cluster, 'eve', 8));
     onAnswer.mockClear();
-    expect(thief.openSession?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
+    expect(thief.hooks.session?.offerRelayed(sessionId, encode([QUERY, 9, 'page']), true)).toBeGreaterThan(0);
     await cluster.advance(500);
     expect(onAnswer).not.toHaveBeenCalled();
   }));

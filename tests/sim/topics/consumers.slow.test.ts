@@ -45,7 +45,7 @@ describe('a single consumer', () => {
       const next = follow(await open(second), record);
       await cluster.throughout(2000, () => expect(next.items).toEqual([]));
       // The client connects again by itself, as it does after a pause of its process.
-      first.cluster.subscription?.close();
+      first.cluster.hooks.session?.egressSubscription.close();
       await cluster.until(() => next.items.length === 6);
       resume();
       await cluster.until(() => reports.some((text) => text.includes('has lost the name of its consumer')));

@@ -179,7 +179,9 @@ it.each([
         await cluster.advance(210);
       }
       await cluster.advance(phaseMs);
-      await (kind === 'reset' ? topic.resetConsumer('j', 'start') : clients[0]?.cluster.subscription?.close());
+      await (kind === 'reset'
+        ? topic.resetConsumer('j', 'start')
+        : clients[0]?.cluster.hooks.session?.egressSubscription.close());
       await cluster.advance(2000);
       const firstB = begun.findIndex((each) => each[0] === 'B');
       const lateA = firstB < 0 ? [] : begun.slice(firstB, firstB + 20).filter((each) => each[0] === 'A');

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import {
   type Cluster,
   ClusterClient,
@@ -6,6 +7,7 @@ import {
   ClusteredServiceContainer,
   ConsensusModule,
 } from '@aeron/cluster';
+import type { AeronCluster } from '@aeron/cluster/low-level';
 import { AT_ONCE_MS, SleepyWorld } from './sleepy-world.ts';
 
 /** A simulated sync takes a millisecond. A member that is not woken parks for 50 ms. */
@@ -141,10 +143,11 @@ describe('without the fall-back timer, a dormant cluster', () => {
 
   it('wakes a client whose offers are back-pressured, which does not poll meanwhile', async () => {
     const { world, client } = await dormantCluster(['a'], 0);
-    const offer = jest.spyOn(client, 'offer');
+    const offer = jest.spyOn(client.hooks.session as AeronCluster, 'offer');
     world.world.network.partition('client', 'a');
     const offers = Promise.all(Array.from({ length: 200 }, () => client.offerAsync(new Uint8Array(1000))));
     await world.pass(10);
+    expect(offer).toHaveBeenCalled();
     offer.mockClear();
     await world.pass(200);
     expect(offer.mock.calls.length).toBeLessThan(50);

@@ -3,37 +3,24 @@
  * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive
  * by itself. If the session is lost, for example because the whole cluster was restarted or the network was cut, it
  * opens another one. Events say which of these has happened.
+ *
+ * This file has the public API. `client-poller.ts` does the work, and `client-hooks.ts` has what higher layers need.
  */
 
 import { EventEmitter } from 'node:events';
-import {
-  Aeron,
-  CLOSED,
-  type MessageBytes,
-  type MessageParts,
-  NOT_CONNECTED,
-  type OfferOptions,
-  type Subscription,
-} from '@aeron/client';
-import { OfferQueue, ownAeronOptions, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
-import { ControlledAction } from '@aeron/client/low-level';
+import { Aeron, type MessageBytes, type MessageParts, type OfferOptions } from '@aeron/client';
+import { ownAeronOptions } from '@aeron/client/internal';
 import {
   AeronError,
-  type AtomicBuffer,
   DURATION_FORMS,
-  type Envelope,
-  isAeronError,
   millisecondsOf,
   NS_PER_MS,
-  PendingRequests,
   parseDurationMs,
   type RequestKey,
-  type RequestLimits,
 } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
-import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { AdminRequests } from './admin-requests.ts';
-import type { AeronCluster } from './aeron-cluster.ts';
+import { ClientHooks } from './client-hooks.ts';
+import { ClientPoller, type ConnectTurnSource } from './client-poller.ts';
 import {
   type ClusterClientConfig,
   type ClusterConnectOptions,
@@ -41,20 +28,9 @@ import {
   type ClusterWaitOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
-import type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './cluster-link.ts';
-import { ClusterLink, type ClusterLinkListener, sessionFacts } from './cluster-link.ts';
-import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
-import { ClusterMessage } from './egress-stream.ts';
-import { MessageQueues } from './message-queue.ts';
-
-/** Learns when the client loses the leader, and when it has one again. */
-interface OutageListener {
-  readonly isLost: boolean;
-  onLost(cause: Error): void;
-  onBack(): void;
-  /** The client is closing, so nothing more is to be reported. */
-  clear(): void;
-}
+import type { ClusterClientEvents, ClusterSessionFacts } from './cluster-link.ts';
+import { connectTurnsOf } from './connect-turns.ts';
+import type { ClusterMessage } from './egress-stream.ts';
 
 /**
  * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
@@ -63,96 +39,23 @@ interface OutageListener {
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
-  /** @internal */
-  awaitsOnlyMessages = false;
-  /** @internal */
-  outages: OutageListener | undefined;
-  readonly #link: ClusterLink;
-  readonly #runner: SessionRunner;
-  readonly #offers: OfferQueue;
-  readonly #queues = new MessageQueues((result) => {
-    this.#runner.wake();
-    return this.#link.aeron.waits.turns.pass(result);
-  });
-  readonly #requests: PendingRequests<MessageBytes | MessageParts, ClusterMessage>;
-  readonly #adminRequests: AdminRequests;
-  #connectError: Error | undefined;
-  #lossReason: Error | undefined;
-  /** Whether a request has asked for the next poll. */
-  #isPollDue = false;
-  #hadSession = false;
-  #offerCount = 0;
-  #driverLostAtNs = Number.POSITIVE_INFINITY;
-  /** Whether a message was sent that no answer confirms. */
-  #hasOffered = false;
+  /** For higher layers. @internal */
+  readonly hooks: ClientHooks;
+  readonly #poller: ClientPoller;
   #closing: Promise<void> | undefined;
-  #isClosed = false;
 
   private constructor(
     config: ClusterClientConfig,
     aeron: Aeron,
     keyOf: ClusterConnectOptions['keyOf'],
-    { turn, takeTurn }: { readonly turn: ConnectTurn } & Pick<ClusterLinkListener, 'takeTurn'>,
+    turns: ConnectTurnSource,
   ) {
     super();
     this.config = config;
-    const listener: ClusterLinkListener = {
-      onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
-      onNewLeader: () => this.#onNewLeader(),
-      onAdminResponse: (response) => this.#adminRequests.onResponse(response),
-      onConnected: (cause) => this.#onConnected(cause),
-      onHistoryChanged: (error) => this.#onHistoryChanged(error),
-      onConnectError: (error) => this.#onConnectError(error),
-      onSessionLost: (reason, isClosedByService) => {
-        this.#lossReason = reason;
-        this.outages?.onLost(reason);
-        this.#requests.onSessionLost(reason, isClosedByService);
-        this.emit('sessionLost', reason);
-      },
-      takeTurn: (signal) => {
-        const next = takeTurn(signal);
-        if (next instanceof Promise) {
-          next.then(
-            () => this.#runner.wake(),
-            () => undefined,
-          );
-        }
-        return next;
-      },
-    };
-    this.#link = new ClusterLink(aeron, config, listener, turn);
-    this.#requests = new PendingRequests({
-      clock: config.platform.clock,
-      keyOf,
-      onError: config.errorHandler,
-      offer: (message, isQuery) => this.#link.offer(message, isQuery),
-      // The queries of a reader may wait for long, and can't end one leader after the other.
-      leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.#link.leaderSeenNs),
-      obstacle: () => this.#obstacle(),
-      maxLength: () => this.maxMessageLength,
-    });
-    this.#adminRequests = new AdminRequests({
-      clock: config.platform.clock,
-      session: () => this.#link.session,
-      nextCorrelationId: () => this.#link.aeron.nextCorrelationId(),
-      until: (what, probe, options) => this.#until(what, probe, options),
-    });
-    const client = this;
-    this.#offers = new OfferQueue(
-      {
-        offer: (message) => this.offer(message),
-        get isClosed() {
-          return client.#isClosed;
-        },
-        channel: config.channels.ingress,
-        streamId: config.settings.ingressStreamId,
-      },
-      config.platform,
-      new WakeSource(aeron.waits), // nobody notifies it: each poll of this client offers again
-    );
-    this.#runner = new SessionRunner(this, config);
+    this.#poller = new ClientPoller(config, aeron, keyOf, turns, this);
+    this.hooks = new ClientHooks(this.#poller);
     // `newListener` fires before the listener is added. Once added, a `message` listener keeps the process alive.
-    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#runner.wake()));
+    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#poller.wake()));
   }
 
   /**
@@ -186,18 +89,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       throw error;
     }
     try {
-      await client.#until(
-        () => 'a session with the cluster',
-        () => {
-          const error = client.#connectError;
-          client.#connectError = undefined;
-          if (error !== undefined && (isOverdue() || !isAeronError(error, 'TIMEOUT'))) {
-            throw error;
-          }
-          return client.session;
-        },
-        { signal, timeoutMs: Number.POSITIVE_INFINITY },
-      );
+      await client.#poller.untilConnected(isOverdue, signal);
       return client;
     } catch (error) {
       await client.close();
@@ -207,45 +99,32 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** The session; undefined while there is none. */
   get session(): ClusterSessionFacts | undefined {
-    const session = this.#link.session;
-    return session && sessionFacts(session);
+    return this.#poller.session;
   }
 
-  /** Names the cluster since it was founded or restored. Undefined for a cluster with Java members. */
+  /**
+   * The id that the cluster got when it was founded or last restored. It is undefined for a cluster with Java members.
+   */
   get historyId(): string | undefined {
-    return this.#link.known.historyId;
-  }
-
-  /** The longest message that both the log and this client's stream take. Undefined if that is unknown. @internal */
-  get maxMessageLength(): number | undefined {
-    const { known, session } = this.#link;
-    const ownLength = session?.ingressPublication?.maxMessageLength;
-    return known.maxMessageLength === undefined || ownLength === undefined
-      ? undefined
-      : Math.min(known.maxMessageLength, ownLength) - SESSION_HEADER_LENGTH;
-  }
-
-  /** @internal A gateway relays through it. */
-  get openSession(): AeronCluster | undefined {
-    return this.#link.session;
+    return this.#poller.link.known.historyId;
   }
 
   /** Whether the leader takes messages. */
   get isConnected(): boolean {
-    return this.#link.session?.state === 'CONNECTED';
+    return this.#poller.status.isConnected;
   }
 
   /** Whether `close` was called. */
   get isClosed(): boolean {
-    return this.#isClosed;
+    return this.#poller.isClosed;
   }
 
   /**
-   * The client of the media driver. It is another one after the media driver was restarted, unless the application
-   * supplies it.
+   * The client of the media driver. Unless the application has supplied it, a restart of the media driver replaces it
+   * with a new one.
    */
   get aeron(): Aeron {
-    return this.#link.aeron;
+    return this.#poller.aeron;
   }
 
   /**
@@ -254,24 +133,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @returns as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after `close`.
    */
   offer(message: MessageBytes | MessageParts): number {
-    return this.#offer(message, false);
+    return this.#poller.offer(message, false);
   }
 
   /** Like `offer`, for a message that only reads: see `query`. */
   offerQuery(message: MessageBytes | MessageParts): number {
-    return this.#offer(message, true);
-  }
-
-  #offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
-    if (this.#isClosed) {
-      return CLOSED;
-    }
-    const result = this.#link.offer(message, isQuery);
-    if (result > 0) {
-      this.#hasOffered = true;
-      this.#runner.wake();
-    }
-    return result === CLOSED ? NOT_CONNECTED : result;
+    return this.#poller.offer(message, true);
   }
 
   /**
@@ -283,14 +150,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    * @throws AeronError CLOSED, TIMEOUT after `timeoutMs`; the signal's reason.
    */
-  async offerAsync(message: MessageBytes | MessageParts, options: Omit<OfferOptions, 'reservedValueSupplier'> = {}) {
-    this.#offerCount++;
-    this.#runner.wake();
-    try {
-      await this.#link.aeron.waits.turns.pass(this.#offers.offer(message, options));
-    } finally {
-      this.#offerCount--;
-    }
+  offerAsync(
+    message: MessageBytes | MessageParts,
+    options: Omit<OfferOptions, 'reservedValueSupplier'> = {},
+  ): Promise<void> {
+    return this.#poller.offerAsync(message, options);
   }
 
   /**
@@ -300,8 +164,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *     const client = await ClusterClient.connect({ ingressEndpoints, keyOf: ({ data }) => orderIdOf(data) });
    *     const answer = await client.request(order, orderId);
    *
-   * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Functions are
-   * asked from the oldest request on, so they are as fast as keys only while all messages are answers in that order.
+   * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Each message is
+   * tried against the functions of all pending requests, oldest first. So keys are faster, unless the answers come
+   * in order.
    * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED, CLOSED; the signal's reason. Then it is
    * unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
    * `keyOf`.
@@ -315,10 +180,10 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Like a repeatable `request`, for a message that only reads. It sees all that was answered before, and all that this
-   * session has sent before. The leader gives it to `onQuery` of the service, and the log does not grow. Where that is
-   * not possible, as in a cluster of the reference, it is an ordinary message. Its answer can come after those of later
-   * requests.
+   * Like a repeatable `request`, for a message that only reads. The query sees the effect of every message that the
+   * cluster has answered, and of every message that this session has sent. The leader gives it to `onQuery` of the
+   * service, and the log does not grow. A cluster that can't do that, such as a Java cluster, takes it as an ordinary
+   * message. Its answer can come after those of later requests.
    *
    * @throws as `request`.
    */
@@ -348,38 +213,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
     const isPatient = options.timeoutMs === undefined;
     const limits = { signal, timeoutMs: limitMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
-    return this.#link.aeron.waits.turns.pass(this.addRequest(message, match, limits));
-  }
-
-  /** For a protocol that packs several requests into one message. Set it before the first request. @internal */
-  useEnvelope(envelope: Envelope): void {
-    this.#requests.envelope = envelope;
-  }
-
-  /** Whether the item of an envelope with this key still waits for its answer. @internal */
-  hasItem(key: RequestKey): boolean {
-    return this.#requests.hasItem(key);
-  }
-
-  /**
-   * `request` and `query` are built on this call. It has no defaults, and does not yield to the event loop. With an
-   * `itemLength`, the message is an item for the envelope, and the answer is what that has unpacked.
-   * @internal
-   */
-  addRequest<Answer>(
-    message: unknown,
-    match: RequestKey | ((message: ClusterMessage) => boolean),
-    limits: RequestLimits,
-  ): Promise<Answer> {
-    if (this.#isClosed) {
-      return Promise.reject(closedError());
-    }
-    const answer = this.#requests.add<Answer>(message, match, limits);
-    if (!this.#isPollDue && this.#requests.size > 0) {
-      this.#isPollDue = true;
-      this.#runner.wake();
-    }
-    return answer;
+    return this.#poller.aeron.waits.turns.pass(this.#poller.addRequest(message, match, limits));
   }
 
   /**
@@ -395,11 +229,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
-    const queue = this.#queues.open(signal);
-    if (this.#isClosed) {
-      queue.end();
-    }
-    return queue;
+    return this.#poller.messages(signal);
   }
 
   /** The same as `messages()`, for `for await (const message of client)`. */
@@ -415,7 +245,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * signal's reason.
    */
   requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
-    return this.#adminRequests.snapshot(options);
+    return this.#poller.adminRequests.snapshot(options);
   }
 
   /**
@@ -424,7 +254,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason.
    */
   async members(options: ClusterWaitOptions = {}): Promise<readonly ClusterMemberInfo[]> {
-    return (await this.#adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
+    return (await this.#poller.adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
   }
 
   /**
@@ -447,7 +277,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
-  /** Gives a member another address. If it still runs at the old one, it ends. @throws as `addMember`. */
+  /** Gives a member another address. If it still runs at the old one, it stops. @throws as `addMember`. */
   moveMember(
     idOrAddress: number | string,
     address: string,
@@ -456,13 +286,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#change({ action: 'move', target: String(idOrAddress), address }, options);
   }
 
-  /** Removes a member, which then ends. @throws as `addMember`, also if the cluster has no such member. */
+  /** Removes a member, which then stops. @throws as `addMember`, also if the cluster has no such member. */
   removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
-    return this.#adminRequests.remove(String(idOrAddress), options);
+    return this.#poller.adminRequests.remove(String(idOrAddress), options);
   }
 
   async #change(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
-    const { memberId, members } = await this.#adminRequests.members(request, options);
+    const { memberId, members } = await this.#poller.adminRequests.members(request, options);
     return members.find(({ id }) => id === memberId) as ClusterMemberInfo;
   }
 
@@ -472,206 +302,23 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
    */
-  async flush(options: ClusterWaitOptions = {}): Promise<void> {
-    const { signal, timeoutMs } = options;
-    const areSent = this.#offers.mark();
-    const ingress = await this.#until(
-      () => 'the leader to take the messages',
-      () => (areSent() ? this.#link.session?.ingressPublication : undefined),
-      options,
-    );
-    await ingress.flush({ ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
+  flush(options: ClusterWaitOptions = {}): Promise<void> {
+    return this.#poller.flush(options);
   }
 
   /**
    * Ends the session, and the Aeron client if the application has not supplied it. Pending requests fail. Idempotent.
    *
-   * It waits, up to `closeTimeoutNs` of the Aeron client, until the messages without an answer have reached the
-   * leader's machine. Otherwise the error handler gets NOT_DELIVERED.
+   * It first waits until all unanswered messages have reached the leader's machine. If that takes longer than
+   * `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED.
    */
   close(): Promise<void> {
-    this.#closing ??= this.#close();
+    this.#closing ??= this.#poller.close();
     return this.#closing;
-  }
-
-  async #close(): Promise<void> {
-    const { deliveries } = this.#link.aeron;
-    if (!this.#offers.isEmpty && this.isConnected && deliveries.closeTimeoutNs > 0) {
-      await deliveries.until(this.#offers.mark());
-    }
-    this.#requests.send();
-    const ingress = this.isConnected && !this.#link.aeron.isClosed ? this.#link.session?.ingressPublication : undefined;
-    if (ingress !== undefined && (this.#hasOffered || this.#requests.hasUnansweredCommands)) {
-      deliveries.include(ingress);
-    }
-    this.#isClosed = true;
-    this.#runner.stop();
-    this.outages?.clear();
-    this.#offers.close();
-    this.#requests.failAll(closedError());
-    this.#queues.end();
-    await this.#link.close();
-    await deliveries.ended;
-    await this.#link.closeOwnAeron();
   }
 
   /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-
-  /** @internal Called by the event loop. */
-  poll(): number {
-    this.#isPollDue = false;
-    const workCount = this.#link.poll() + this.#requests.poll();
-    this.#offers.retry();
-    if (this.#link.awaitsLeader && !this.awaitsOnlyMessages) {
-      const facts = `leaderMemberId=${this.session?.leaderMemberId} members=${this.config.settings.ingressEndpoints}`;
-      this.outages?.onLost(new AeronError('CLUSTER', `the leader is silent, and no other has answered: ${facts}`));
-    } else if (this.outages?.isLost && this.isConnected) {
-      this.outages.onBack();
-    }
-    this.awaitsOnlyMessages = this.#link.awaitsLeader;
-    const failure = this.#driverFailure();
-    if (failure !== undefined) {
-      this.#offers.close(failure);
-      this.#requests.failAll(failure);
-      this.#queues.end({ reason: failure });
-    }
-    return workCount;
-  }
-
-  /** Defined if the Aeron client of the application is closed, or if the media driver stays away for its timeout. */
-  #driverFailure(): Error | undefined {
-    const { isClosed, closeReason: cause, settings } = this.#link.aeron;
-    if (!isClosed) {
-      this.#driverLostAtNs = Number.POSITIVE_INFINITY;
-      return undefined;
-    }
-    const nowNs = this.config.platform.clock.nanoTime();
-    this.#driverLostAtNs = Math.min(this.#driverLostAtNs, nowNs);
-    if (this.config.aeron === undefined && nowNs - this.#driverLostAtNs < settings.driverTimeoutMs * NS_PER_MS) {
-      return undefined;
-    }
-    const reason = cause?.message ?? 'the application has closed it';
-    return new AeronError(
-      'CLUSTER_SESSION_LOST',
-      `no session is possible, because the Aeron client is closed: ${reason}`,
-      { cause },
-    );
-  }
-
-  /** @internal */
-  get isAwaited(): boolean {
-    return (
-      this.#offerCount > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0 || this.#queues.isAwaited
-    );
-  }
-
-  /** @internal */
-  get nextPollNs(): number {
-    const hasUnsent = this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent;
-    const mustRetry = hasUnsent && !this.awaitsOnlyMessages;
-    return mustRetry ? RETRY_SOON : Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs);
-  }
-
-  /** @internal */
-  get subscription(): Subscription | undefined {
-    return this.#link.session?.egressSubscription;
-  }
-
-  #onConnected(cause: SessionLossCause | undefined): void {
-    this.#connectError = undefined;
-    if (cause !== undefined && this.session !== undefined) {
-      this.emit('sessionRestored', this.session, cause);
-    }
-    this.#hadSession = true;
-  }
-
-  #onHistoryChanged(error: AeronError): void {
-    this.#offers.close(error);
-    this.#requests.onHistoryChanged(error);
-    this.#adminRequests.failAll(error);
-    if (!this.emit('historyChanged', error)) {
-      this.config.errorHandler(error);
-    }
-  }
-
-  #onConnectError(error: Error): void {
-    this.#connectError = error;
-    if (isAeronError(error, 'CLUSTER_NOT_STANDBY')) {
-      this.#requests.failAll(error); // it was promoted, so waiting would not help
-    }
-    if (this.#hadSession) {
-      this.emit('connectError', error);
-    }
-  }
-
-  #onNewLeader(): void {
-    this.#requests.repeat();
-    if (this.session !== undefined) {
-      this.emit('leaderChanged', this.session);
-    }
-  }
-
-  /**
-   * Whether the queue of a `messages` loop is full. The loop may be waiting for an answer that follows its messages.
-   */
-  #isHeldBack(): boolean {
-    return this.#queues.isFull(this.#requests.size > 0 || this.#adminRequests.size > 0);
-  }
-
-  #obstacle(): string {
-    if (this.#isHeldBack()) {
-      return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
-    }
-    if (this.#link.session === undefined) {
-      const reason = this.#connectError ?? this.#lossReason;
-      return isAeronError(this.#connectError, 'TIMEOUT')
-        ? `; ${reason?.message}`
-        : `; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
-    }
-    return this.isConnected ? '' : '; the client waits for a new leader';
-  }
-
-  #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
-    if (this.#isHeldBack()) {
-      return ControlledAction.ABORT; // delivered again when the loop has made room
-    }
-    if (this.#queues.size > 0 || this.#requests.size > 0 || this.listenerCount('message') > 0) {
-      const data = Buffer.allocUnsafe(length);
-      buffer.getBytes(offset, data, 0, length);
-      const message = new ClusterMessage(data, timestamp);
-      this.#queues.push(message);
-      this.#requests.onMessage(message);
-      this.emit('message', message);
-    }
-    return ControlledAction.CONTINUE;
-  }
-
-  async #until<T>(
-    what: () => string,
-    probe: () => T | undefined,
-    { signal, timeoutMs }: ClusterWaitOptions,
-  ): Promise<T> {
-    const limitMs = millisecondsOf('timeoutMs', timeoutMs) ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
-    return await this.#runner.until(
-      () => {
-        if (this.#isClosed) {
-          throw closedError();
-        }
-        const failure = this.#driverFailure();
-        if (failure !== undefined) {
-          throw failure;
-        }
-        return probe();
-      },
-      { signal, timeoutMs: limitMs },
-      () => new AeronError('TIMEOUT', `timed out waiting for ${what()}: timeoutMs=${limitMs}`),
-    );
-  }
-}
-
-function closedError(): AeronError {
-  return new AeronError('CLOSED', 'the cluster client is closed');
 }

@@ -7,6 +7,7 @@ import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from 
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { AeronError } from '@aeron/core';
 import { historyChangedError } from '@aeron/core/internal';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
@@ -76,7 +77,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
-  /** It ends with the first result of an attempt to connect. */
+  /** This link's turn to connect. It ends as soon as the attempt succeeds, fails or is overdue. */
   #turn: ConnectTurn | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
@@ -106,9 +107,18 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     };
   }
 
-  /** Undefined while there is none. */
+  /** The open session. It is undefined while there is none. */
   get session(): AeronCluster | undefined {
     return this.#session?.isClosed ? undefined : this.#session;
+  }
+
+  /** The longest message that fits both the log and this client's ingress. It is undefined while that is unknown. */
+  get maxMessageLength(): number | undefined {
+    const { known, session } = this;
+    const ownLength = session?.ingressPublication?.maxMessageLength;
+    return known.maxMessageLength === undefined || ownLength === undefined
+      ? undefined
+      : Math.min(known.maxMessageLength, ownLength) - SESSION_HEADER_LENGTH;
   }
 
   /** @returns as `Publication.offer`. A message also counts as a keep-alive. */

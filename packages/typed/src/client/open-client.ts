@@ -51,7 +51,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     cluster = await plan.open({ signal, connectTimeoutMs: plan.timeoutMs });
     const timeoutMs = Math.max(deadlineMs - nowMs(), cluster.config.settings.messageTimeoutNs / NS_PER_MS);
     const transport = transportOf(cluster, plan);
-    cluster.outages = plan.outages && new OutageReport(transport.host, plan.outages);
+    cluster.hooks.reportOutagesTo(plan.outages && new OutageReport(transport.host, plan.outages));
     return { ...(await createClient<S>(rules, transport, { signal, timeoutMs })), cluster };
   } catch (error) {
     await cluster?.close();
@@ -65,6 +65,7 @@ export function transportOf(
   { nowMs, batchLength, onClose }: Pick<ClientPlan, 'nowMs' | 'batchLength' | 'onClose'>,
 ): CallTransport {
   const { errorHandler, platform, settings } = cluster.config;
+  const { hooks } = cluster;
   return {
     host: {
       nowMs,
@@ -84,11 +85,11 @@ export function transportOf(
     },
     isStandby: settings.readsStandby,
     batchLength,
-    maxRequestLength: () => cluster.maxMessageLength,
+    maxRequestLength: () => hooks.maxMessageLength,
     historyId: () => cluster.historyId,
-    useEnvelope: (envelope) => cluster.useEnvelope(envelope),
-    request: cluster.addRequest.bind(cluster),
-    hasItem: cluster.hasItem.bind(cluster),
+    useEnvelope: (envelope) => hooks.useEnvelope(envelope),
+    request: hooks.addRequest,
+    hasItem: hooks.hasItem.bind(hooks),
     onSessionLost: (listener) => cluster.on('sessionLost', listener),
     async close() {
       await cluster.close();

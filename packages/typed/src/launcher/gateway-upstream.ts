@@ -49,7 +49,7 @@ export class GatewayUpstream implements Upstream {
   }
 
   get maxRequestLength(): number {
-    return this.#client?.maxMessageLength ?? 0;
+    return this.#client?.hooks.maxMessageLength ?? 0;
   }
 
   openSession(connectionId: number, caller: string): boolean {
@@ -108,7 +108,7 @@ export class GatewayUpstream implements Upstream {
     }
   }
 
-  #onLeader({ openSession: session }: ClusterClient): void {
+  #onLeader({ hooks: { session } }: ClusterClient): void {
     if (session === undefined) {
       return;
     }

@@ -1,0 +1,384 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Does the work of a `ClusterClient` in the event loop. It sends what waits, and passes what arrives to the pending
+ * requests, the loops over `messages()` and the listeners. `ClusterClient` documents the calls of the same names.
+ */
+
+import type { EventEmitter } from 'node:events';
+import {
+  type Aeron,
+  CLOSED,
+  type MessageBytes,
+  type MessageParts,
+  NOT_CONNECTED,
+  type OfferOptions,
+  type Subscription,
+} from '@aeron/client';
+import { OfferQueue, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
+import { ControlledAction } from '@aeron/client/low-level';
+import {
+  AeronError,
+  type AtomicBuffer,
+  isAeronError,
+  millisecondsOf,
+  NS_PER_MS,
+  PendingRequests,
+  type RequestKey,
+  type RequestLimits,
+} from '@aeron/core/internal';
+import { AdminRequests } from './admin-requests.ts';
+import type { ClusterClientConfig, ClusterConnectOptions, ClusterWaitOptions } from './cluster-client-options.ts';
+import {
+  type ClusterClientEvents,
+  ClusterLink,
+  type ClusterLinkListener,
+  type ClusterSessionFacts,
+  type SessionLossCause,
+  sessionFacts,
+} from './cluster-link.ts';
+import type { ConnectTurn } from './connect-turns.ts';
+import { ConnectionStatus } from './connection-status.ts';
+import { ClusterMessage } from './egress-stream.ts';
+import { MessageQueues } from './message-queue.ts';
+
+/** The part of `ClusterClient` through which its poller emits events. */
+type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
+
+/** The client's turn for its first attempt to connect, and the way to get one for each later attempt. */
+export type ConnectTurnSource = { readonly turn: ConnectTurn } & Pick<ClusterLinkListener, 'takeTurn'>;
+
+export class ClientPoller {
+  readonly link: ClusterLink;
+  readonly status: ConnectionStatus;
+  readonly requests: PendingRequests<MessageBytes | MessageParts, ClusterMessage>;
+  readonly adminRequests: AdminRequests;
+  readonly #config: ClusterClientConfig;
+  readonly #events: ClientEvents;
+  readonly #runner: SessionRunner;
+  readonly #offers: OfferQueue;
+  readonly #queues = new MessageQueues((result) => {
+    this.#runner.wake();
+    return this.link.aeron.waits.turns.pass(result);
+  });
+  /** Whether a request has already asked for the next poll. */
+  #isPollDue = false;
+  #hadSession = false;
+  /** The number of calls of `offerAsync` that have not settled. */
+  #offerCount = 0;
+  /** Whether a message was sent that expects no answer. Then `close` waits for its delivery. */
+  #hasOffered = false;
+  #isClosed = false;
+
+  constructor(
+    config: ClusterClientConfig,
+    aeron: Aeron,
+    keyOf: ClusterConnectOptions['keyOf'],
+    { turn, takeTurn }: ConnectTurnSource,
+    events: ClientEvents,
+  ) {
+    this.#config = config;
+    this.#events = events;
+    const listener: ClusterLinkListener = {
+      onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
+      onNewLeader: () => this.#onNewLeader(),
+      onAdminResponse: (response) => this.adminRequests.onResponse(response),
+      onConnected: (cause) => this.#onConnected(cause),
+      onHistoryChanged: (error) => this.#onHistoryChanged(error),
+      onConnectError: (error) => this.#onConnectError(error),
+      onSessionLost: (reason, isClosedByService) => {
+        this.status.onSessionLost(reason);
+        this.requests.onSessionLost(reason, isClosedByService);
+        this.#events.emit('sessionLost', reason);
+      },
+      takeTurn: (signal) => {
+        const next = takeTurn(signal);
+        if (next instanceof Promise) {
+          next.then(
+            () => this.#runner.wake(),
+            () => undefined,
+          );
+        }
+        return next;
+      },
+    };
+    this.link = new ClusterLink(aeron, config, listener, turn);
+    this.status = new ConnectionStatus(config, this.link);
+    this.requests = new PendingRequests({
+      clock: config.platform.clock,
+      keyOf,
+      onError: config.errorHandler,
+      offer: (message, isQuery) => this.link.offer(message, isQuery),
+      // A query that may have blocked a leader is not repeated. A query to a standby can't do that, so it is exempt.
+      leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
+      obstacle: () => this.#obstacle(),
+      maxLength: () => this.link.maxMessageLength,
+    });
+    this.adminRequests = new AdminRequests({
+      clock: config.platform.clock,
+      session: () => this.link.session,
+      nextCorrelationId: () => this.link.aeron.nextCorrelationId(),
+      until: (what, probe, options) => this.#until(what, probe, options),
+    });
+    const poller = this;
+    this.#offers = new OfferQueue(
+      {
+        offer: (message) => this.offer(message, false),
+        get isClosed() {
+          return poller.#isClosed;
+        },
+        channel: config.channels.ingress,
+        streamId: config.settings.ingressStreamId,
+      },
+      config.platform,
+      new WakeSource(aeron.waits), // nothing signals this source, because each poll retries the offers
+    );
+    this.#runner = new SessionRunner(this, config);
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  get session(): ClusterSessionFacts | undefined {
+    const session = this.link.session;
+    return session && sessionFacts(session);
+  }
+
+  /** Polls soon, because the application now waits for something else. */
+  wake(): void {
+    this.#runner.wake();
+  }
+
+  /** Waits for the first session. It ignores timeouts of attempts until `isOverdue`, and throws any other error. */
+  untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionFacts> {
+    return this.#until(
+      () => 'a session with the cluster',
+      () => {
+        const error = this.status.connectError;
+        this.status.connectError = undefined;
+        if (error !== undefined && (isOverdue() || !isAeronError(error, 'TIMEOUT'))) {
+          throw error;
+        }
+        return this.session;
+      },
+      { signal, timeoutMs: Number.POSITIVE_INFINITY },
+    );
+  }
+
+  offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
+    if (this.#isClosed) {
+      return CLOSED;
+    }
+    const result = this.link.offer(message, isQuery);
+    if (result > 0) {
+      this.#hasOffered = true;
+      this.#runner.wake();
+    }
+    return result === CLOSED ? NOT_CONNECTED : result;
+  }
+
+  async offerAsync(
+    message: MessageBytes | MessageParts,
+    options: Omit<OfferOptions, 'reservedValueSupplier'>,
+  ): Promise<void> {
+    this.#offerCount++;
+    this.#runner.wake();
+    try {
+      await this.link.aeron.waits.turns.pass(this.#offers.offer(message, options));
+    } finally {
+      this.#offerCount--;
+    }
+  }
+
+  addRequest<Answer>(
+    message: unknown,
+    match: RequestKey | ((message: ClusterMessage) => boolean),
+    limits: RequestLimits,
+  ): Promise<Answer> {
+    if (this.#isClosed) {
+      return Promise.reject(closedError());
+    }
+    const answer = this.requests.add<Answer>(message, match, limits);
+    if (!this.#isPollDue && this.requests.size > 0) {
+      this.#isPollDue = true;
+      this.#runner.wake();
+    }
+    return answer;
+  }
+
+  messages(signal: AbortSignal | undefined): AsyncIterableIterator<ClusterMessage, undefined> {
+    const queue = this.#queues.open(signal);
+    if (this.#isClosed) {
+      queue.end();
+    }
+    return queue;
+  }
+
+  async flush(options: ClusterWaitOptions): Promise<void> {
+    const { signal, timeoutMs } = options;
+    const areSent = this.#offers.mark();
+    const ingress = await this.#until(
+      () => 'the leader to take the messages',
+      () => (areSent() ? this.link.session?.ingressPublication : undefined),
+      options,
+    );
+    await ingress.flush({ ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) });
+  }
+
+  async close(): Promise<void> {
+    const { deliveries } = this.link.aeron;
+    if (!this.#offers.isEmpty && this.status.isConnected && deliveries.closeTimeoutNs > 0) {
+      await deliveries.until(this.#offers.mark());
+    }
+    this.requests.send();
+    const ingress =
+      this.status.isConnected && !this.link.aeron.isClosed ? this.link.session?.ingressPublication : undefined;
+    if (ingress !== undefined && (this.#hasOffered || this.requests.hasUnansweredCommands)) {
+      deliveries.include(ingress);
+    }
+    this.#isClosed = true;
+    this.#runner.stop();
+    this.status.outageListener?.clear();
+    this.#offers.close();
+    this.requests.failAll(closedError());
+    this.#queues.end();
+    await this.link.close();
+    await deliveries.ended;
+    await this.link.closeOwnAeron();
+  }
+
+  // `SessionRunner` uses the members from here to `subscription`. Its interface `Polled` describes them.
+
+  poll(): number {
+    this.#isPollDue = false;
+    const workCount = this.link.poll() + this.requests.poll();
+    this.#offers.retry();
+    this.status.afterPoll();
+    const failure = this.status.driverFailure();
+    if (failure !== undefined) {
+      this.#offers.close(failure);
+      this.requests.failAll(failure);
+      this.#queues.end({ reason: failure });
+    }
+    return workCount;
+  }
+
+  get aeron(): Aeron {
+    return this.link.aeron;
+  }
+
+  get isAwaited(): boolean {
+    return (
+      this.#offerCount > 0 ||
+      this.requests.size > 0 ||
+      this.#events.listenerCount('message') > 0 ||
+      this.#queues.isAwaited
+    );
+  }
+
+  get awaitsOnlyMessages(): boolean {
+    return this.status.awaitsLeader;
+  }
+
+  get nextPollNs(): number {
+    const hasUnsent = this.#offerCount > 0 || this.adminRequests.size > 0 || this.requests.hasUnsent;
+    const mustRetry = hasUnsent && !this.awaitsOnlyMessages;
+    return mustRetry ? RETRY_SOON : Math.min(this.link.nextPollNs, this.requests.nextDeadlineNs);
+  }
+
+  get subscription(): Subscription | undefined {
+    return this.link.session?.egressSubscription;
+  }
+
+  #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
+    if (this.#isHeldBack()) {
+      return ControlledAction.ABORT; // delivered again when the loop has made room
+    }
+    if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
+      const data = Buffer.allocUnsafe(length);
+      buffer.getBytes(offset, data, 0, length);
+      const message = new ClusterMessage(data, timestamp);
+      this.#queues.push(message);
+      this.requests.onMessage(message);
+      this.#events.emit('message', message);
+    }
+    return ControlledAction.CONTINUE;
+  }
+
+  #onConnected(cause: SessionLossCause | undefined): void {
+    this.status.connectError = undefined;
+    if (cause !== undefined && this.session !== undefined) {
+      this.#events.emit('sessionRestored', this.session, cause);
+    }
+    this.#hadSession = true;
+  }
+
+  #onHistoryChanged(error: AeronError): void {
+    this.#offers.close(error);
+    this.requests.onHistoryChanged(error);
+    this.adminRequests.failAll(error);
+    if (!this.#events.emit('historyChanged', error)) {
+      this.#config.errorHandler(error);
+    }
+  }
+
+  #onConnectError(error: Error): void {
+    this.status.connectError = error;
+    if (isAeronError(error, 'CLUSTER_NOT_STANDBY')) {
+      this.requests.failAll(error); // the standby has been promoted, so waiting would not help
+    }
+    if (this.#hadSession) {
+      this.#events.emit('connectError', error);
+    }
+  }
+
+  #onNewLeader(): void {
+    this.requests.repeat();
+    if (this.session !== undefined) {
+      this.#events.emit('leaderChanged', this.session);
+    }
+  }
+
+  /**
+   * Whether a loop over `messages()` has so many unread messages that the client must stop reading. While a request is
+   * pending the limit is higher, because the loop may be waiting for an answer that comes after those messages.
+   */
+  #isHeldBack(): boolean {
+    return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);
+  }
+
+  /** @returns why answers don't arrive, as the end of an error text. It is empty if the cause is unknown. */
+  #obstacle(): string {
+    if (this.#isHeldBack()) {
+      return '; unread messages of a loop over messages() are in the way: read them, or do not await requests in the loop';
+    }
+    return this.status.obstacle();
+  }
+
+  /** Calls `probe` after each poll until it returns something. `what` describes the wait in the error of a timeout. */
+  async #until<T>(
+    what: () => string,
+    probe: () => T | undefined,
+    { signal, timeoutMs }: ClusterWaitOptions,
+  ): Promise<T> {
+    const limitMs = millisecondsOf('timeoutMs', timeoutMs) ?? this.#config.settings.messageTimeoutNs / NS_PER_MS;
+    return await this.#runner.until(
+      () => {
+        if (this.#isClosed) {
+          throw closedError();
+        }
+        const failure = this.status.driverFailure();
+        if (failure !== undefined) {
+          throw failure;
+        }
+        return probe();
+      },
+      { signal, timeoutMs: limitMs },
+      () => new AeronError('TIMEOUT', `timed out waiting for ${what()}: timeoutMs=${limitMs}`),
+    );
+  }
+}
+
+function closedError(): AeronError {
+  return new AeronError('CLOSED', 'the cluster client is closed');
+}

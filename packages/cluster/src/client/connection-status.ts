@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Knows why a client has no usable session. Error texts and reports of outages come from here. */
+import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import type { ClusterLink } from './cluster-link.ts';
+
+/** Follows the outages of a client. An outage lasts from the loss of the session or the leader until both are back. */
+export interface OutageListener {
+  /** Whether `onLost` was called, and the outage has not ended since. */
+  readonly isLost: boolean;
+  /** An outage has begun, or has a new cause. */
+  onLost(cause: Error): void;
+  /** The leader takes messages again. */
+  onBack(): void;
+  /** The client is being closed, so the present outage needs no report. */
+  clear(): void;
+}
+
+export class ConnectionStatus {
+  outageListener: OutageListener | undefined;
+  /** Why the last attempt to connect has failed. It is undefined after an attempt has succeeded. */
+  connectError: Error | undefined;
+  /** Whether the session had no leader at the last poll. */
+  awaitsLeader = false;
+  readonly #config: ClusterClientConfig;
+  readonly #link: ClusterLink;
+  #lossReason: Error | undefined;
+  #driverLostAtNs = Number.POSITIVE_INFINITY;
+
+  constructor(config: ClusterClientConfig, link: ClusterLink) {
+    this.#config = config;
+    this.#link = link;
+  }
+
+  /** Whether the leader takes messages. */
+  get isConnected(): boolean {
+    return this.#link.session?.state === 'CONNECTED';
+  }
+
+  onSessionLost(reason: Error): void {
+    this.#lossReason = reason;
+    this.outageListener?.onLost(reason);
+  }
+
+  /** Notices after each poll whether the leader has fallen silent, or is back. */
+  afterPoll(): void {
+    const link = this.#link;
+    if (link.awaitsLeader && !this.awaitsLeader) {
+      const details = `leaderMemberId=${link.session?.leaderMemberId} members=${this.#config.settings.ingressEndpoints}`;
+      this.outageListener?.onLost(
+        new AeronError('CLUSTER', `the leader is silent, and no other has answered: ${details}`),
+      );
+    } else if (this.outageListener?.isLost && this.isConnected) {
+      this.outageListener.onBack();
+    }
+    this.awaitsLeader = link.awaitsLeader;
+  }
+
+  /**
+   * @returns an error if no session is possible: the Aeron client that the application has supplied is closed, or the
+   * media driver has been gone for longer than its timeout.
+   */
+  driverFailure(): Error | undefined {
+    const { isClosed, closeReason: cause, settings } = this.#link.aeron;
+    if (!isClosed) {
+      this.#driverLostAtNs = Number.POSITIVE_INFINITY;
+      return undefined;
+    }
+    const nowNs = this.#config.platform.clock.nanoTime();
+    this.#driverLostAtNs = Math.min(this.#driverLostAtNs, nowNs);
+    if (this.#config.aeron === undefined && nowNs - this.#driverLostAtNs < settings.driverTimeoutMs * NS_PER_MS) {
+      return undefined;
+    }
+    const reason = cause?.message ?? 'the application has closed it';
+    return new AeronError(
+      'CLUSTER_SESSION_LOST',
+      `no session is possible, because the Aeron client is closed: ${reason}`,
+      { cause },
+    );
+  }
+
+  /** @returns why the cluster can't answer, as the end of an error text. It is empty while the client is connected. */
+  obstacle(): string {
+    if (this.#link.session === undefined) {
+      const reason = this.connectError ?? this.#lossReason;
+      return isAeronError(this.connectError, 'TIMEOUT')
+        ? `; ${reason?.message}`
+        : `; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
+    }
+    return this.isConnected ? '' : '; the client waits for a new leader';
+  }
+}
