@@ -5,6 +5,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    client: 'src/client.ts',
     'low-level': 'src/low-level.ts',
     internal: 'src/internal.ts',
     tool: 'src/tool.ts',

@@ -6,6 +6,7 @@ export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
     internal: 'src/internal.ts',
+    client: 'src/client.ts',
     'low-level': 'src/low-level.ts',
     launcher: 'src/launcher.ts',
     tool: 'src/tool.ts',

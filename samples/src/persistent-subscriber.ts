@@ -5,7 +5,7 @@
  *
  * @source aeron-samples/PersistentSubscriber
  */
-import { FROM_START } from '@aeron/archive';
+import { FROM_START } from '@aeron/archive/client';
 import { PersistentSubscription } from '@aeron/archive/low-level';
 import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';

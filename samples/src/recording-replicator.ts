@@ -4,7 +4,7 @@
  *
  * @source aeron-samples/RecordingReplicator
  */
-import type { RecordingSignalEvent } from '@aeron/archive';
+import type { RecordingSignalEvent } from '@aeron/archive/client';
 import { parseOptions } from './options/parse-options.ts';
 import { connect } from './support/connect.ts';
 import { connectArchive } from './support/connect-archive.ts';

@@ -3,49 +3,12 @@
  * Aeron Archive for Node: it records streams and replays them. The classes in the style of the reference are in
  * `./low-level`.
  *
+ * A program that is only a client loads less if it imports `./client`.
+ *
  * @packageDocumentation
  */
 
-export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
-export type { RecordingFilter } from './client/control/archive-access.ts';
-export type {
-  ArchiveClientConfig,
-  ArchiveClientOptions,
-} from './client/control/archive-client-options.ts';
-export { type ArchiveClientSettings, archiveClientSettings } from './client/control/archive-client-settings.ts';
-export type { ArchiveWaitOptions } from './client/control/archive-operations.ts';
-export type {
-  RecordingDescriptor,
-  RecordingSignalEvent,
-  RecordingSignalName,
-  RecordingSubscriptionDescriptor,
-} from './client/control/recording-descriptor.ts';
-export {
-  FROM_START,
-  REPLAY_ALL_AND_FOLLOW,
-  REPLAY_ALL_AND_STOP,
-  type ReplayParams,
-  type ReplicationParams,
-} from './client/control/replay-params.ts';
-export type { RetentionOptions, RetentionResult } from './client/control/retention.ts';
-export type { Checkpoint } from './client/following/checkpoint.ts';
-export type { ConsumeOptions, Consumer } from './client/following/consumer.ts';
-export type { Fingerprint, MessageSpan } from './client/following/fingerprint.ts';
-export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/following/follow-error.ts';
-export {
-  FOLLOW_STATES,
-  type FollowListener,
-  type FollowState,
-  FROM_LIVE,
-} from './client/following/follow-recording.ts';
-export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
-export type { PositionWaitOptions } from './client/recording/own-publications.ts';
-export type { RecordedPublication, ResumeOptions } from './client/recording/recorded-publication.ts';
-export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
-export type { Replay } from './client/replay/replay.ts';
-export * from './common/archive-error.ts';
-export type { RecordingDamage } from './common/recording-damage.ts';
-export type { StorageSpace } from './common/storage-space.ts';
+export * from './client.ts';
 export type { ArchiveConfig } from './config/archive-config.ts';
 export { ArchivingMediaDriver, type ArchivingMediaDriverOptions } from './launcher/archiving-media-driver.ts';
 export { Archive } from './server/archive.ts';

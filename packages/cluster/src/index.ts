@@ -3,10 +3,11 @@
  * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the
  * style of the reference is in `./low-level`.
  *
+ * A program that is only a client loads less if it imports `./client`.
+ *
  * @packageDocumentation
  */
 
-export type { RequestKey } from '@aeron/core/internal';
 export {
   CLUSTER_BACKUP_STATES,
   type ClusterBackupEvents,
@@ -15,20 +16,7 @@ export {
 export type { ClusterBackupDependencies, ClusterBackupOptions } from './backup/backup-options.ts';
 export { clusterBackupSettings } from './backup/backup-options.ts';
 export { ClusterBackup } from './backup/cluster-backup.ts';
-export type { ClusterChannels } from './client/cluster-channels.ts';
-export { ClusterClient } from './client/cluster-client.ts';
-export type {
-  ClusterClientConfig,
-  ClusterClientOptions,
-  ClusterConnectOptions,
-  ClusterRequestOptions,
-  ClusterWaitOptions,
-} from './client/cluster-client-options.ts';
-export { type ClusterClientSettings, clusterClientSettings } from './client/cluster-client-settings.ts';
-export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './client/cluster-link.ts';
-export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress-stream.ts';
-export { ClusterMessage } from './client/egress-stream.ts';
-export type { IngressEndpoints } from './client/ingress-endpoints.ts';
+export * from './client.ts';
 export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,
@@ -38,7 +26,6 @@ export {
 } from './config/consensus-module-config.ts';
 export type { AppVersionValidator } from './config/versions.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/versions.ts';
-export type { MemberRole } from './consensus/configuration.ts';
 export { type FilePiece, PIECE_HEADER_LENGTH } from './files/file-pieces.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export type {
@@ -48,8 +35,6 @@ export type {
 export type { ConsensusModuleDependencies, ConsensusModuleOptions } from './module/base/consensus-module-options.ts';
 export { ConsensusModule, type TransferLeadershipOptions } from './module/consensus-module.ts';
 export type { PurgeOptions, PurgeResult } from './module/operating/purge.ts';
-export type { ClusterMemberInfo } from './protocol/member-request.ts';
-export { SESSION_HEADER_LENGTH } from './protocol/session-header.ts';
 export type { ClaimWriter } from './service/claims.ts';
 export { ClientSession } from './service/client-session.ts';
 export { Cluster, type ServiceContext } from './service/cluster.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counts through a cluster with the counting-service. */
-import type { ClusterClient } from '@aeron/cluster';
+import type { ClusterClient } from '@aeron/cluster/client';
 import type { CountAnswer, CountRequest } from '../cluster/counting-service.ts';
 
 /** Numbers that are on their way at the same time. */

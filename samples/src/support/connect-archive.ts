@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects a sample to the archive, which it shares the media driver with unless options say otherwise. */
-import { ArchiveClient } from '@aeron/archive';
+import { ArchiveClient } from '@aeron/archive/client';
 import type { SampleOptions } from '../options/parse-options.ts';
 import type { Session } from './connect.ts';
 

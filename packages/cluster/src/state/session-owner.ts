@@ -3,8 +3,7 @@
  * What the fields of a session say about its client: who owns it, whether it is a reader, and which session it
  * replaces.
  */
-import { ChannelUri, type Identity, keyNameOf, parseIdentity } from '@aeron/codecs/internal';
-import { NULL_VALUE } from '../consensus/messages.ts';
+import { ChannelUri, type Identity, keyNameOf, NULL_VALUE, parseIdentity } from '@aeron/codecs/internal';
 
 /** The properties of a session, as logged when it opened. */
 export interface SessionIdentity {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Only the client of an archive. Importing it loads no archive, no tool and no media driver. The main entry exports the
+ * same classes.
+ *
+ * @packageDocumentation
+ */
+
+export { ArchiveClient, type ArchiveClientEvents } from './client/archive-client.ts';
+export type { RecordingFilter } from './client/control/archive-access.ts';
+export type {
+  ArchiveClientConfig,
+  ArchiveClientOptions,
+} from './client/control/archive-client-options.ts';
+export { type ArchiveClientSettings, archiveClientSettings } from './client/control/archive-client-settings.ts';
+export type { ArchiveWaitOptions } from './client/control/archive-operations.ts';
+export type {
+  RecordingDescriptor,
+  RecordingSignalEvent,
+  RecordingSignalName,
+  RecordingSubscriptionDescriptor,
+} from './client/control/recording-descriptor.ts';
+export {
+  FROM_START,
+  REPLAY_ALL_AND_FOLLOW,
+  REPLAY_ALL_AND_STOP,
+  type ReplayParams,
+  type ReplicationParams,
+} from './client/control/replay-params.ts';
+export type { RetentionOptions, RetentionResult } from './client/control/retention.ts';
+export type { Checkpoint } from './client/following/checkpoint.ts';
+export type { ConsumeOptions, Consumer } from './client/following/consumer.ts';
+export type { Fingerprint, MessageSpan } from './client/following/fingerprint.ts';
+export { FOLLOW_FAILURES, FollowError, type FollowFailure } from './client/following/follow-error.ts';
+export {
+  FOLLOW_STATES,
+  type FollowListener,
+  type FollowState,
+  FROM_LIVE,
+} from './client/following/follow-recording.ts';
+export type { RecordingMessagesOptions } from './client/following/recording-messages.ts';
+export type { PositionWaitOptions } from './client/recording/own-publications.ts';
+export type { RecordedPublication, ResumeOptions } from './client/recording/recorded-publication.ts';
+export type { RecordOptions, SourceLocationName, StartedRecording } from './client/recording/start-recording.ts';
+export type { Replay } from './client/replay/replay.ts';
+export * from './common/archive-error.ts';
+export type { RecordingDamage } from './common/recording-damage.ts';
+export type { StorageSpace } from './common/storage-space.ts';
