@@ -53,7 +53,7 @@ it('a constant is pinned by its numbers, and not by its texts or its layout', ()
 /** Replays with a changed copy of the engine. */
 async function replayWith(name: string, change: (source: string) => string) {
   const outfile = join(ROOT, '.build', 'releases', `${name}.mjs`);
-  const filter = /packages.(services.src|cluster.src.(machine|topics|typed))/;
+  const filter = /packages.(services.src|typed.src.(machine|topics|state|service|client))/;
   const load = ({ path }: { path: string }) => ({
     contents: change(readFileSync(path, 'utf8')),
     loader: 'ts' as const,
