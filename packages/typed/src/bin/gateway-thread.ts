@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker thread in which `serve` runs the gateway. Only this thread loads its libraries. */
 import { DriverShutdownError } from '@aeron/client/internal';
-import { ClusterClient } from '@aeron/cluster';
+import { ClusterClient } from '@aeron/cluster/client';
 import { formatIngressEndpoints, memberAt, membersOf, storedMembers } from '@aeron/cluster/internal';
 import { ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster';
+import { ClusterClient, type ClusterConnectOptions, clusterClientSettings } from '@aeron/cluster/client';
 import { DEFAULT_ADDRESS, formatIngressEndpoints, membersOf, replyEndpointsOf } from '@aeron/cluster/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';

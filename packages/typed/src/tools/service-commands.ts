@@ -4,7 +4,7 @@
  * the member, and so has its key.
  */
 
-import { ClusterClient } from '@aeron/cluster';
+import { ClusterClient } from '@aeron/cluster/client';
 import { type ClusterToolCall, fail, fieldsText, queryMembers, withNode } from '@aeron/cluster/tool';
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/services/internal';
