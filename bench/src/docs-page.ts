@@ -88,7 +88,7 @@ function runsOf(root: string): NamedResults[] {
   return readdirSync(folder)
     .filter((name) => name.endsWith('.json'))
     .map((name) => ({ name: name.slice(0, -'.json'.length), ...readResults(join(folder, name)) }))
-    .sort((a, b) => a.facts.date.localeCompare(b.facts.date));
+    .sort((a, b) => a.info.date.localeCompare(b.info.date));
 }
 
 function withPart(page: string, [name, text]: [string, string]): string {

@@ -67,17 +67,17 @@ async function run(options: Options): Promise<number> {
   const reference = referenceFor(options, workloads);
   const contender = referenceContender(reference);
   console.log(describeMachine());
-  const facts = {
+  const info = {
     date: new Date().toISOString(),
     machine: machine(),
     scale: options.scale,
     reference: 'missing' in reference ? `not measured: ${reference.missing}` : REFERENCE_VERSION,
   };
-  console.log(`Reference: ${REFERENCE} client and driver ${facts.reference}, measured turn by turn.`);
+  console.log(`Reference: ${REFERENCE} client and driver ${info.reference}, measured turn by turn.`);
   const samples = new Samples();
   await runAll({ workloads, scale: options.scale, reference: contender, withPeers: !options.isOursAlone }, samples);
   console.log(`\n${textTable(rowsOf(workloads, samples), contender !== undefined)}`);
-  write(options, { facts, samples });
+  write(options, { info, samples });
   return samples.hasFailures ? 1 : 0;
 }
 

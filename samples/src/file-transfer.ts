@@ -61,12 +61,12 @@ async function main([file = process.execPath, ...rest]: string[]): Promise<numbe
     return BAD_USAGE;
   }
   try {
-    const facts = await handle.stat();
-    if (!facts.isFile()) {
+    const info = await handle.stat();
+    if (!info.isFile()) {
       console.error(`not a file: ${path}`);
       return BAD_USAGE;
     }
-    return await runDriverAndTransfer(path, handle, facts.size);
+    return await runDriverAndTransfer(path, handle, info.size);
   } finally {
     await handle.close();
   }

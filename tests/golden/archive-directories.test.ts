@@ -36,7 +36,7 @@ function openCatalog(platform: Platform, archiveDirectoryName: string): Catalog 
   return new Catalog(config, platform);
 }
 
-/** Facts that ArchiveDirectories.java gave to its recordings. */
+/** Info that ArchiveDirectories.java gave to its recordings. */
 function recording(sessionId: number, startPosition = 0) {
   const termId = 7 + Math.floor(startPosition / TERM_LENGTH);
   return {
@@ -124,7 +124,7 @@ describe('segment files of the reference', () => {
   ] as const)('are written byte for byte: %s', (name, recordChecksum) => {
     const platform = new SimulatedWorld(1).platform('archive');
     const stage = new StorageStage(platform, '/var/archive', { recordChecksum });
-    const facts = {
+    const info = {
       segmentFileLength: 2 * TERM_LENGTH,
       termBufferLength: TERM_LENGTH,
       initialTermId: 7,
@@ -136,7 +136,7 @@ describe('segment files of the reference', () => {
     ] as const) {
       const logFile = `/dev/shm/${sessionId}`;
       const stream = stage.newStream({ logFile, sessionId, position: startPosition, mtuLength: 8192 });
-      stage.record(stream, { ...facts, recordingId, startPosition });
+      stage.record(stream, { ...info, recordingId, startPosition });
       for (let n = 0; n < messageCount; n++) {
         stream.offerBytes(message(n));
         stage.settle();

@@ -115,7 +115,7 @@ describe('node-state.dat', () => {
 });
 
 describe('cluster-mark.dat', () => {
-  const facts = {
+  const info = {
     component: 'CONSENSUS_MODULE',
     serviceId: -1,
     markDirectory: DIRECTORY,
@@ -127,7 +127,7 @@ describe('cluster-mark.dat', () => {
 
   it('is written as the reference does', async () => {
     const platform = newPlatform();
-    const markFile = await claimMarkFile(platform, clusterMarkFileOptions(facts));
+    const markFile = await claimMarkFile(platform, clusterMarkFileOptions(info));
     writeClusterMarkFile(markFile, 'CONSENSUS_MODULE', {
       archiveStreamId: 10,
       serviceStreamId: 104,
@@ -135,7 +135,7 @@ describe('cluster-mark.dat', () => {
       ingressStreamId: 101,
       memberId: 2,
       serviceId: -1,
-      errorBufferLength: facts.errorBufferLength,
+      errorBufferLength: info.errorBufferLength,
       clusterId: 7,
       aeronDirectory: '/dev/shm/aeron',
       controlChannel: 'aeron:ipc?term-length=128k',
@@ -155,9 +155,9 @@ describe('cluster-mark.dat', () => {
     const content = goldenRow(golden, 'cluster-mark.dat');
     content.putInt64(16, -1);
     platform.files.write(`${DIRECTORY}/cluster-mark.dat`, content.bytes);
-    const markFile = await claimMarkFile(platform, clusterMarkFileOptions(facts));
+    const markFile = await claimMarkFile(platform, clusterMarkFileOptions(info));
     expect(candidateTermOfMarkFile(markFile)).toBe(-1);
-    const service = clusterMarkFileOptions({ ...facts, component: 'CONTAINER', serviceId: 0 });
+    const service = clusterMarkFileOptions({ ...info, component: 'CONTAINER', serviceId: 0 });
     const path = `${DIRECTORY}/cluster-mark.dat`;
     markFile.close();
     await expect(claimMarkFile(platform, { ...service, path })).rejects.toThrow('another part of a cluster');

@@ -140,8 +140,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
         streamId + 1,
       );
       expect(second).toBe(first);
-      const facts = await publisher.describe('b');
-      expect(facts).toMatchObject({ termBufferLength: 65536, maxPayloadLength: 2048 - 32 });
+      const info = await publisher.describe('b');
+      expect(info).toMatchObject({ termBufferLength: 65536, maxPayloadLength: 2048 - 32 });
       const endpoints = [...(await publisher.counters()).values()].filter(
         (counter) => counter.typeId === SEND_CHANNEL_STATUS_TYPE_ID && counter.label.includes(`:${port}`),
       );

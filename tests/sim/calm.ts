@@ -153,8 +153,8 @@ function checkLinked({ plan, ledgers }: Simulation, client: ClientNode, subscrib
   for (const ledger of ledgers.values()) {
     const mayBeLeftOut = !subscriber.wishes.isRejoin;
     if (ledger.isOpen && subscriber.wants(ledger) && plan.medium.reaches(ledger, client, subscriber) && !mayBeLeftOut) {
-      const facts = (): string => `stream=${ledger.key} subscription=${subscriber.subscription}`;
-      expectThat(linked.has(ledger), () => `no image: ${facts()}`);
+      const details = (): string => `stream=${ledger.key} subscription=${subscriber.subscription}`;
+      expectThat(linked.has(ledger), () => `no image: ${details()}`);
     }
   }
 }

@@ -7,7 +7,7 @@ import { snapshotLength } from '@aeron/cluster/recordings/archive-calls';
 import {
   clusterCounter,
   findClusterCounter,
-  readRecoveryFacts,
+  readRecoveryInfo,
   recoveryCounter,
 } from '@aeron/cluster/status/cluster-counter-details';
 import { readProblems } from '@aeron/cluster/status/readiness';
@@ -114,7 +114,7 @@ const CASES: readonly (readonly [string, Details, (counters: CountersReader) => 
   ['whether recording 0 is active', recording, (counters) => RecordingPos.isActive(counters, 0, 0)],
   ['the id of a recording', recording, (counters) => RecordingPos.getRecordingId(counters, 0)],
   ['the source of a recording', recording, (counters) => RecordingPos.getSourceIdentity(counters, 0)],
-  ['the snapshot that a service loads', recovery, (counters) => readRecoveryFacts(counters, 0)],
+  ['the snapshot that a service loads', recovery, (counters) => readRecoveryInfo(counters, 0)],
   [
     'the search for cluster 0',
     clusterCounter('COMMIT_POSITION', 1),

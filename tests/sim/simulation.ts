@@ -149,19 +149,19 @@ export class Simulation implements ClientDependencies {
 
   ledgerOfPublication(node: ClientNode, publication: Publication): StreamLedger {
     const { sessionId, streamId, initialTermId, termBufferLength: termLength, maxPayloadLength } = publication;
-    const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
-    return this.#ledger(this.plan.medium.keyOfPublication(node, publication), facts);
+    const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
+    return this.#ledger(this.plan.medium.keyOfPublication(node, publication), info);
   }
 
   ledgerOfImage(node: ClientNode, image: Image): StreamLedger {
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength } = image;
     const { streamId } = image.subscription;
-    const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - 32 };
-    return this.#ledger(this.plan.medium.keyOfImage(node, image), facts);
+    const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - 32 };
+    return this.#ledger(this.plan.medium.keyOfImage(node, image), info);
   }
 
-  #ledger(key: string, facts: StreamLedger['facts']): StreamLedger {
-    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, facts);
+  #ledger(key: string, info: StreamLedger['info']): StreamLedger {
+    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, info);
     this.ledgers.set(key, ledger);
     return ledger;
   }

@@ -41,7 +41,7 @@ beforeAll(async () => {
   copyFileSync(join(directory, 'cnc.dat'), sound);
   await stopDriver(driver);
   const { directory: copy } = damaged(() => undefined);
-  const { heartbeatTimestampMs } = new DriverDirectory(copy).driverFacts();
+  const { heartbeatTimestampMs } = new DriverDirectory(copy).driverInfo();
   await until(() => Date.now() - heartbeatTimestampMs > WAIT_MS, 'the heartbeat to grow old');
 });
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A folder of `packages`. */
-export interface PackageFacts {
+export interface PackageInfo {
   readonly name: string;
   /** Path from the root of the repository. */
   readonly folder: string;
@@ -13,4 +13,4 @@ export interface PackageFacts {
 }
 
 /** All packages, each after the ones that it depends on. */
-export function readPackages(root: string): PackageFacts[];
+export function readPackages(root: string): PackageInfo[];

@@ -25,10 +25,10 @@ export function withSettingComments(declarations: string, tables: ReadonlyMap<st
 }
 
 function commentOf({ doc, defaultText, bounds, property }: SettingRows[string]): string {
-  const facts = [
+  const details = [
     defaultText && `Default: \`${defaultText}\`.`,
     bounds && `Allowed: ${bounds}.`,
     property && `Property: \`${property}\`.`,
   ];
-  return [doc, ...facts].filter(Boolean).join(' ');
+  return [doc, ...details].filter(Boolean).join(' ');
 }

@@ -23,7 +23,7 @@ import {
 const NO_ABSENT_VALUE = '';
 
 /** What every kind of row can state. */
-interface RowFacts {
+interface RowInfo {
   readonly doc: string;
   readonly sinceVersion: number;
   readonly statedOffset: number | undefined;
@@ -31,7 +31,7 @@ interface RowFacts {
   readonly isOptional: boolean;
 }
 
-const NO_FACTS: RowFacts = {
+const NO_INFO: RowInfo = {
   doc: '',
   sinceVersion: 0,
   statedOffset: undefined,
@@ -49,36 +49,36 @@ const NULL_VALUES: Readonly<Partial<Record<Encoding, string>>> = {
 /** The kind of a row. Immutable: each refinement is a new one. */
 class Row<T> {
   readonly type: T;
-  readonly facts: RowFacts;
+  readonly info: RowInfo;
 
-  constructor(type: T, facts: RowFacts = NO_FACTS) {
+  constructor(type: T, info: RowInfo = NO_INFO) {
     this.type = type;
-    this.facts = facts;
+    this.info = info;
   }
 
   /** States the offset in bytes from the start of the block. Generation fails if the rows before it say otherwise. */
   at(statedOffset: number): Row<T> {
-    return new Row(this.type, { ...this.facts, statedOffset });
+    return new Row(this.type, { ...this.info, statedOffset });
   }
 
   /** Sets the description: meaning, unit, range, special values. */
   about(doc: string): Row<T> {
-    return new Row(this.type, { ...this.facts, doc });
+    return new Row(this.type, { ...this.info, doc });
   }
 
   /** Messages of older schema versions do not have the field. */
   since(sinceVersion: number): Row<T> {
-    return new Row(this.type, { ...this.facts, sinceVersion });
+    return new Row(this.type, { ...this.info, sinceVersion });
   }
 
   /** What the getter returns if the sender's version does not have the field, or if an optional field has no value. */
   absent(value: number | bigint | boolean): Row<T> {
-    return new Row(this.type, { ...this.facts, absent: typeof value === 'bigint' ? `${value}n` : `${value}` });
+    return new Row(this.type, { ...this.info, absent: typeof value === 'bigint' ? `${value}n` : `${value}` });
   }
 
   /** The sender can leave the field without a value. */
   optional(): Row<T> {
-    return new Row(this.type, { ...this.facts, isOptional: true });
+    return new Row(this.type, { ...this.info, isOptional: true });
   }
 }
 
@@ -193,9 +193,9 @@ function layOut(where: string, rows: readonly [string, Rows[string]][], statedLe
   const groups: Group[] = [];
   const data: Data[] = [];
   let offset = 0;
-  for (const [name, { type, facts }] of rows) {
+  for (const [name, { type, info }] of rows) {
     const path = `${where}.${name}`;
-    const { doc, sinceVersion, statedOffset, absent, isOptional } = facts;
+    const { doc, sinceVersion, statedOffset, absent, isOptional } = info;
     check(statedOffset === undefined || statedOffset === offset, `${path}: stated offset=${statedOffset} is ${offset}`);
     if (type.kind === 'data') {
       data.push({ name, encoding: type.encoding, lengthEncoding: 'u32', doc, sinceVersion });

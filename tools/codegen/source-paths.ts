@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets the compiler and tsx use the sources of other packages, so that no build is needed. */
-import type { PackageFacts } from '../bootstrap/packages.cjs';
+import type { PackageInfo } from '../bootstrap/packages.cjs';
 import type { GeneratedFile } from './generate.ts';
 
 /** The formatted part of tsconfig.json that follows from the list of packages. */
-export function sourcePaths(packages: readonly PackageFacts[]): GeneratedFile {
+export function sourcePaths(packages: readonly PackageInfo[]): GeneratedFile {
   const rows = packages.flatMap(({ name, folder }) => [
     `      "@aeron/${name}": ["./${folder}/src/index.ts"]`,
     `      "@aeron/${name}/*": ["./${folder}/src/*.ts"]`,

@@ -13,7 +13,7 @@ function run(date: string, ids: readonly string[], columns: Readonly<Record<stri
   ]);
   return {
     name: date,
-    facts: { date, machine: machine(), scale: FULL, reference: '1.51.0' },
+    info: { date, machine: machine(), scale: FULL, reference: '1.51.0' },
     samples: Samples.from({ values: Object.fromEntries(values), failures: {} }),
   };
 }

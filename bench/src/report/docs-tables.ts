@@ -86,14 +86,14 @@ function currentRows(runs: readonly NamedResults[]): CurrentRow[] {
 
 /** The latest first. */
 function runsOf(rows: readonly CurrentRow[]): NamedResults[] {
-  return [...new Set(rows.map(({ run }) => run))].sort((a, b) => b.facts.date.localeCompare(a.facts.date));
+  return [...new Set(rows.map(({ run }) => run))].sort((a, b) => b.info.date.localeCompare(a.info.date));
 }
 
-function dayOf({ facts }: NamedResults): string {
-  return facts.date.slice(0, 'YYYY-MM-DD'.length);
+function dayOf({ info }: NamedResults): string {
+  return info.date.slice(0, 'YYYY-MM-DD'.length);
 }
 
-function runText({ name, facts: { machine, reference, scale } }: NamedResults): string {
+function runText({ name, info: { machine, reference, scale } }: NamedResults): string {
   const rounds = scale.rounds === 1 ? 'one round' : `${scale.rounds} rounds`;
   const usedReference = reference.startsWith('not measured') ? '' : `reference ${reference}; `;
   return (

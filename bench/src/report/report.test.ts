@@ -107,11 +107,11 @@ describe('a file of results', () => {
     const folder = mkdtempSync(join(tmpdir(), 'bench-results-'));
     try {
       const path = join(folder, 'run.json');
-      const facts = { date: '2026-01-01', machine: machine(), scale: QUICK, reference: '1.51.0' };
+      const info = { date: '2026-01-01', machine: machine(), scale: QUICK, reference: '1.51.0' };
       const broken = samplesOf({ [OURS]: { rate: [1] } });
       broken.fail(OURS, ['time'], 'it broke');
-      mergeResults(path, { facts, samples: broken });
-      mergeResults(path, { facts, samples: samplesOf({ [OURS]: { time: [5] }, [REFERENCE]: { rate: [2] } }) });
+      mergeResults(path, { info, samples: broken });
+      mergeResults(path, { info, samples: samplesOf({ [OURS]: { time: [5] }, [REFERENCE]: { rate: [2] } }) });
       const { samples } = readResults(path);
       expect(samples.toJSON()).toEqual({
         values: { [OURS]: { rate: [1], time: [5] }, [REFERENCE]: { rate: [2] } },

@@ -6,7 +6,7 @@ import type { Scale } from '../workloads/scale.ts';
 import type { Machine } from './machine.ts';
 import { Samples, type SamplesData } from './samples.ts';
 
-export interface RunFacts {
+export interface RunInfo {
   readonly date: string;
   readonly machine: Machine;
   readonly scale: Scale;
@@ -14,23 +14,23 @@ export interface RunFacts {
   readonly reference: string;
 }
 
-interface ResultsFile extends RunFacts {
+interface ResultsFile extends RunInfo {
   readonly samples: SamplesData;
 }
 
 export interface Results {
-  readonly facts: RunFacts;
+  readonly info: RunInfo;
   readonly samples: Samples;
 }
 
 export function readResults(path: string): Results {
-  const { samples, ...facts } = JSON.parse(readFileSync(path, 'utf8')) as ResultsFile;
-  return { facts, samples: Samples.from(samples) };
+  const { samples, ...info } = JSON.parse(readFileSync(path, 'utf8')) as ResultsFile;
+  return { info, samples: Samples.from(samples) };
 }
 
-export function writeResults(path: string, { facts, samples }: Results): void {
+export function writeResults(path: string, { info, samples }: Results): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, `${JSON.stringify({ ...facts, samples: rounded(samples.toJSON()) }, null, 1)}\n`);
+  writeFileSync(path, `${JSON.stringify({ ...info, samples: rounded(samples.toJSON()) }, null, 1)}\n`);
 }
 
 /** Adds measurements to the file, next to those of other parts of the run. */
@@ -39,9 +39,9 @@ export function mergeResults(path: string, results: Results): void {
     writeResults(path, results);
     return;
   }
-  const { facts, samples } = readResults(path);
+  const { info, samples } = readResults(path);
   samples.replaceWith(results.samples);
-  writeResults(path, { facts, samples });
+  writeResults(path, { info, samples });
 }
 
 const DIGITS = 5;

@@ -54,7 +54,7 @@ export {
   NULL_COUNTER_ID,
   ReadableCounter,
 } from '@aeron/core';
-export type { DriverActivityOptions, DriverDirectoryOptions, DriverFacts } from './api/driver-directory.ts';
+export type { DriverActivityOptions, DriverDirectoryOptions, DriverInfo } from './api/driver-directory.ts';
 export type { WritablePublication } from './api/node-streams.ts';
 export { appendToCounterLabel, setCounterReferenceId, validateCounterTypeId } from './conductor/aeron-counters.ts';
 export {

@@ -17,7 +17,7 @@ export type {
   ClusterWaitOptions,
 } from './client/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/cluster-client-settings.ts';
-export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './client/cluster-link.ts';
+export type { ClusterClientEvents, ClusterSessionInfo, SessionLossCause } from './client/cluster-link.ts';
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress-stream.ts';
 export { ClusterMessage } from './client/egress-stream.ts';
 export type { IngressEndpoints } from './client/ingress-endpoints.ts';

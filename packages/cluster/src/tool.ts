@@ -3,7 +3,7 @@
 
 export { type ListedFile, parseFileList } from './files/service-file-list.ts';
 export { enumNames } from './protocol/enum-names.ts';
-export { ClientSession, type ClientSessionFacts, type SessionEgress } from './service/client-session.ts';
+export { ClientSession, type ClientSessionInfo, type SessionEgress } from './service/client-session.ts';
 export { ClusterRandom } from './service/cluster-random.ts';
 export { containerSettings } from './service/container-settings.ts';
 export { importService } from './service/import-service.ts';

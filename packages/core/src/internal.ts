@@ -97,7 +97,7 @@ export * from './platform/ports.ts';
 export * from './platform/time-units.ts';
 export { elapsedNs } from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';
-export { type CommandFacts, findCommand } from './program/commands.ts';
+export { type CommandInfo, findCommand } from './program/commands.ts';
 export * from './program/exit-status.ts';
 export * from './program/json-output.ts';
 export * from './threads/agent-threads.ts';

@@ -67,7 +67,7 @@ export type { TokenSource } from './thin/gateway-link.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
 export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
 export type { FeedOptions } from './topics/feed.ts';
-export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
+export type { Contents, MessageInfo, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
 export type { Position } from './topics/topic-link.ts';
 export type {

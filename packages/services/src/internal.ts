@@ -5,7 +5,7 @@ export { createClient, historyIdOf, type ServiceCalls, type StandbyCalls, setLim
 export {
   diskLimitsOf,
   heapProblem,
-  type LimitFacts,
+  type LimitInfo,
   limitProblem,
   memoryLimitsOf,
   neededHeap,

@@ -9,7 +9,7 @@ import {
   driverText,
   durationText,
 } from '@aeron/driver/findings';
-import { Card, channelText, Empty, Facts, rateText, sizeText, Table, useFirst } from './parts.tsx';
+import { Card, channelText, Empty, Info, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';
 
@@ -56,8 +56,8 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
           format={rateText}
         />
         <Plot scene={scene} title="Free disk space" lines={{ free: series('free') }} format={bytesText} />
-        <Facts
-          facts={{
+        <Info
+          details={{
             Recorded: sizeText(archive.recordedBytes),
             'Disk full in':
               freeBytes !== null && written.rate > 0 ? durationText((1000 * freeBytes) / written.rate) : '–',

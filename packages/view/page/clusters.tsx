@@ -3,7 +3,7 @@
 import { clusterText, type DriverState, driverText, type MemberState, memberText } from '@aeron/driver/findings';
 import { useContext } from 'preact/hooks';
 import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
-import { Card, clockText, Empty, Facts, percent, rateText, Table, useFirst } from './parts.tsx';
+import { Card, clockText, Empty, Info, percent, rateText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { type Scene, TimeAxis } from './scene.ts';
 
@@ -94,8 +94,8 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
         <h3>{memberText(member)}</h3>
         <span class="badge">{phase}</span>
       </header>
-      <Facts
-        facts={{
+      <Info
+        details={{
           Term: member.termId,
           Appended: member.appendPosition ?? '–',
           Committed: member.commit.value,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tab of drivers: network, loss, memory, duty cycles and errors. */
 import { bytesText, type DriverState, driverText, durationText } from '@aeron/driver/findings';
-import { Card, Facts, frequencyText, numberText, rateText, sizeText, Table, useFirst } from './parts.tsx';
+import { Card, frequencyText, Info, numberText, rateText, sizeText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';
 
@@ -28,8 +28,8 @@ function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
   const total = (name: string) => driver.counters[name]?.value;
   return (
     <>
-      <Facts
-        facts={{
+      <Info
+        details={{
           Process: String(driver.pid),
           Version: driver.version,
           Publications: driver.publications.length,

@@ -46,10 +46,10 @@ export function Empty({ title, children }: { title: string; children?: Component
   );
 }
 
-export function Facts({ facts }: { facts: Readonly<Record<string, string | number | undefined>> }) {
+export function Info({ info }: { info: Readonly<Record<string, string | number | undefined>> }) {
   return (
     <dl>
-      {Object.entries(facts).map(
+      {Object.entries(info).map(
         ([name, value]) =>
           value !== undefined && (
             <div key={name}>

@@ -2,7 +2,7 @@
 /** An archive of each implementation copies recordings of the other one, with every option, and joins live streams. */
 import { freePort } from '../../support/ports.ts';
 import { eventually } from '../support/wait.ts';
-import type { ReplicationFacts } from './support/archive-operations.ts';
+import type { ReplicationInfo } from './support/archive-operations.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
@@ -29,7 +29,7 @@ const SIDES: readonly [ArchiveKind, ArchiveKind, ArchiveUserKind][] = [
 ];
 
 /** Options of a replication. PORT and OTHER stand for ports that are free. */
-const OPTIONS: readonly ReplicationFacts[] = [
+const OPTIONS: readonly ReplicationInfo[] = [
   { fileIoMaxLength: 2048 },
   { replicationSessionId: 12_345 },
   { replicationChannel: 'aeron:udp?endpoint=localhost:PORT' },
@@ -60,10 +60,10 @@ describe.each(SIDES)('from an archive of kind %s to one of kind %s, asked by a c
   afterAll(() => setting.close(), 60 * SECONDS);
 
   /** Copies until the replication ends. @returns its signals, and the id of the copy. */
-  async function copy(recordingId: number, facts: ReplicationFacts = {}) {
+  async function copy(recordingId: number, info: ReplicationInfo = {}) {
     const before = (await user.archive.signals()).length;
     const signals = async (): Promise<string[]> => (await user.archive.signals()).slice(before);
-    await user.archive.replicate(recordingId, CONTROL_STREAM_ID, source.controlChannel, facts);
+    await user.archive.replicate(recordingId, CONTROL_STREAM_ID, source.controlChannel, info);
     const end = async () => (await signals()).find((signal) => signal.startsWith('REPLICATE_END'));
     await eventually('the end of the replication', async () => (await end()) !== undefined);
     expect(await user.archive.laterErrors()).toEqual([]);
@@ -80,8 +80,8 @@ describe.each(SIDES)('from an archive of kind %s to one of kind %s, asked by a c
     const [port, other] = [String(await freePort()), String(await freePort())];
     const fill = (value: unknown): unknown =>
       typeof value === 'string' ? value.replace('PORT', port).replace('OTHER', other) : value;
-    const facts = Object.fromEntries(Object.entries(options).map(([name, value]) => [name, fill(value)]));
-    const { signals, copyId } = await copy(recorded.recordingId, facts);
+    const info = Object.fromEntries(Object.entries(options).map(([name, value]) => [name, fill(value)]));
+    const { signals, copyId } = await copy(recorded.recordingId, info);
     expect(signals).toContain(`SYNC ${copyId} ${recorded.position}`);
     expect(await user.archive.getStopPosition(copyId)).toBe(recorded.position);
     await expectMessages(copyId, run);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/cluster/mixed-cluster and consensus-module.
 /** Our services and our client while the leader of three consensus modules of the reference goes and comes back. */
-import { ClusterClient, ClusteredServiceContainer, type ClusterSessionFacts } from '@aeron/cluster';
+import { ClusterClient, ClusteredServiceContainer, type ClusterSessionInfo } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { ReferencePeer } from '../support/reference-peer.ts';
 import { eventually } from '../support/wait.ts';
@@ -50,7 +50,7 @@ describe('our services under three consensus modules of the reference', () => {
         // A client with credentials shows its session's secret to the new leader. That must not disturb the reference.
         credentialsSupplier: { encodedCredentials: () => Buffer.from('user'), onChallenge: () => Buffer.from('') },
       });
-      const changes: ClusterSessionFacts[] = [];
+      const changes: ClusterSessionInfo[] = [];
       client.on('leaderChanged', (session) => changes.push(session));
       const ask = async (text: string): Promise<void> => {
         const isAnswer = (message: { text(): string }): boolean => message.text().endsWith(`:${text}`);

@@ -102,8 +102,8 @@ export function describeIpc(driverKind: DriverKind): void {
             { termOffset: 128, flags: 0xc0, reservedValue: 0x0123456789abcdefn, position: 192, payload: 'claimed' },
             { termOffset: 192, flags: 0xc0, reservedValue: 0n, position: 224, payload: '' },
           ]);
-          const facts = await publisher.describe('p');
-          expect(facts).toMatchObject({
+          const info = await publisher.describe('p');
+          expect(info).toMatchObject({
             position: 224,
             termBufferLength: 65536,
             maxPayloadLength: 1376,

@@ -11,7 +11,7 @@ export type ConsumeWay = 'controlled' | 'bounded' | 'bounded-controlled' | 'bloc
 /** What can be added without waiting for the driver. */
 export type AsyncKind = 'publication' | 'exclusive' | 'subscription' | 'counter';
 
-export interface ImageFacts {
+export interface ImageInfo {
   readonly sessionId: number;
   readonly correlationId: number;
   readonly joinPosition: number;
@@ -30,7 +30,7 @@ export interface MessageRun {
   readonly seed: number;
 }
 
-export interface PublicationFacts {
+export interface PublicationInfo {
   readonly position: number;
   readonly positionLimit: number;
   readonly termBufferLength: number;
@@ -42,7 +42,7 @@ export interface PublicationFacts {
 }
 
 /** A fragment as a handler saw it. */
-export interface FragmentFacts {
+export interface FragmentInfo {
   readonly termOffset: number;
   readonly flags: number;
   readonly reservedValue: bigint;
@@ -58,7 +58,7 @@ export interface InteropClient {
   revoke(name: string): Promise<void>;
   addDestination(name: string, channel: string): Promise<void>;
   removeDestination(name: string, channel: string): Promise<void>;
-  describe(name: string): Promise<PublicationFacts>;
+  describe(name: string): Promise<PublicationInfo>;
   /** @returns the position or a negative code. */
   offer(name: string, payload: string): Promise<number>;
   claim(name: string, payload: string, end: 'commit' | 'abort'): Promise<number>;
@@ -71,11 +71,11 @@ export interface InteropClient {
   /** Empty as long as it is not known. */
   resolvedEndpoint(name: string): Promise<string>;
   tryResolveChannelEndpointPort(name: string): Promise<string>;
-  images(name: string): Promise<ImageFacts[]>;
+  images(name: string): Promise<ImageInfo[]>;
   closeSubscription(name: string): Promise<void>;
   awaitImages(name: string, count: number): Promise<void>;
   awaitConnected(name: string): Promise<void>;
-  poll(name: string, limit: number): Promise<FragmentFacts[]>;
+  poll(name: string, limit: number): Promise<FragmentInfo[]>;
   consume(name: string, run: MessageRun): Promise<void>;
   consumeBy(name: string, way: ConsumeWay, run: MessageRun): Promise<void>;
   /** Messages that carry publisher and number, see support/stress.ts. */

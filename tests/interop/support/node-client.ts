@@ -19,11 +19,11 @@ import type {
   AsyncKind,
   ClientKind,
   ConsumeWay,
-  FragmentFacts,
-  ImageFacts,
+  FragmentInfo,
+  ImageInfo,
   InteropClient,
   MessageRun,
-  PublicationFacts,
+  PublicationInfo,
   PublishWay,
 } from './interop-client.ts';
 import { publishBy } from './publish-kinds.ts';
@@ -98,7 +98,7 @@ export class NodeClient implements InteropClient {
     await this.publication(name).removeDestination(channel);
   }
 
-  async describe(name: string): Promise<PublicationFacts> {
+  async describe(name: string): Promise<PublicationInfo> {
     const publication = this.publication(name);
     return {
       position: publication.position,
@@ -168,7 +168,7 @@ export class NodeClient implements InteropClient {
     return this.subscription(name).tryResolveChannelEndpointPort() ?? '';
   }
 
-  async images(name: string): Promise<ImageFacts[]> {
+  async images(name: string): Promise<ImageInfo[]> {
     return this.subscription(name).images.map((image) => ({
       sessionId: image.sessionId,
       correlationId: image.correlationId,
@@ -193,8 +193,8 @@ export class NodeClient implements InteropClient {
     await eventually(`${name} connected`, () => this.publication(name).isConnected);
   }
 
-  async poll(name: string, limit: number): Promise<FragmentFacts[]> {
-    const fragments: FragmentFacts[] = [];
+  async poll(name: string, limit: number): Promise<FragmentInfo[]> {
+    const fragments: FragmentInfo[] = [];
     this.subscription(name).poll((buffer, offset, length, header) => {
       fragments.push({
         termOffset: header.termOffset,

@@ -3,11 +3,11 @@
 import type {
   AsyncKind,
   ConsumeWay,
-  FragmentFacts,
-  ImageFacts,
+  FragmentInfo,
+  ImageInfo,
   InteropClient,
   MessageRun,
-  PublicationFacts,
+  PublicationInfo,
   PublishWay,
 } from './interop-client.ts';
 import { ReferencePeer } from './reference-peer.ts';
@@ -50,17 +50,17 @@ export class ReferenceClient implements InteropClient {
     await this.#peer.call('remove-destination', name, channel);
   }
 
-  async describe(name: string): Promise<PublicationFacts> {
-    const facts = await this.#peer.call('describe-publication', name);
+  async describe(name: string): Promise<PublicationInfo> {
+    const info = await this.#peer.call('describe-publication', name);
     return {
-      position: Number(facts[0]),
-      positionLimit: Number(facts[1]),
-      termBufferLength: Number(facts[2]),
-      maxPayloadLength: Number(facts[3]),
-      maxMessageLength: Number(facts[4]),
-      initialTermId: Number(facts[5]),
-      isConnected: facts[6] === 'true',
-      channelStatus: Number(facts[8]),
+      position: Number(info[0]),
+      positionLimit: Number(info[1]),
+      termBufferLength: Number(info[2]),
+      maxPayloadLength: Number(info[3]),
+      maxMessageLength: Number(info[4]),
+      initialTermId: Number(info[5]),
+      isConnected: info[6] === 'true',
+      channelStatus: Number(info[8]),
     };
   }
 
@@ -96,7 +96,7 @@ export class ReferenceClient implements InteropClient {
     return (await this.#peer.call('try-resolve', name))[0] ?? '';
   }
 
-  async images(name: string): Promise<ImageFacts[]> {
+  async images(name: string): Promise<ImageInfo[]> {
     return (await this.#peer.call('images-of', name)).map((image) => {
       const [sessionId, correlationId, joinPosition, position, isEndOfStream, activeTransportCount, ...source] =
         image.split(' ');
@@ -124,7 +124,7 @@ export class ReferenceClient implements InteropClient {
     await this.#peer.call('await-connected', name);
   }
 
-  async poll(name: string, limit: number): Promise<FragmentFacts[]> {
+  async poll(name: string, limit: number): Promise<FragmentInfo[]> {
     const fragments = (await this.#peer.call('poll', name, limit)).filter((fragment) => fragment !== '');
     return fragments.map((fragment) => {
       const [, , termOffset, flags, reservedValue, position, payload] = fragment.split(' ');

@@ -136,7 +136,7 @@ export function describeTools(driverKind: DriverKind): void {
       expect(lines.at(-2)).toBe('1 loss entries');
     });
 
-    it('driver-tool prints the same facts', async () => {
+    it('driver-tool prints the same details', async () => {
       await compare(['driver-tool'], ['DriverTool'], (line) =>
         line.replace(/^\d\d:\d\d:\d\d (.*, activity: ).*$/, 'now $1later)'),
       );

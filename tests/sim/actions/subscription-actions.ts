@@ -32,8 +32,8 @@ export const addSubscription = clientAction('add subscription', 4, (client, { wo
   const { streamId, subscriptionChannel } = random.pick(plan.streams);
   const isTether = random.chance(0.85);
   const isRejoin = isTether || random.chance(0.5);
-  const known = [...ledgers.values()].filter(({ facts }) => facts.streamId === streamId);
-  const sessionId = known.length > 0 && random.chance(0.15) ? random.pick(known).facts.sessionId : undefined;
+  const known = [...ledgers.values()].filter(({ info }) => info.streamId === streamId);
+  const sessionId = known.length > 0 && random.chance(0.15) ? random.pick(known).info.sessionId : undefined;
   const parameters = [
     ...(isTether ? [] : ['tether=false']),
     ...(isRejoin ? [] : ['rejoin=false']),

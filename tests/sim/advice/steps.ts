@@ -107,8 +107,8 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   OWN_DIRECTORIES: ({ site, machine }) => site.restart([machine], ({ node }) => node.wipeDisk()),
   MOVE_AWAY: (advice) => STEPS.OWN_DIRECTORIES(advice),
   OWN_ARCHIVE: (advice) => putBack(advice, '/data/archive'),
-  PUT_BACK: (advice) => putBack(advice, factOf('path', advice.text)),
-  OWN_ADDRESS: ({ site, machine, text }) => site.restart([machine], () => machine.moveTo(factOf('address', text))),
+  PUT_BACK: (advice) => putBack(advice, detailOf('path', advice.text)),
+  OWN_ADDRESS: ({ site, machine, text }) => site.restart([machine], () => machine.moveTo(detailOf('address', text))),
   UNSET_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: [] })),
   UPDATE_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: site.addresses })),
   NAME_FOUNDERS: ({ site, machine }) =>
@@ -136,7 +136,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   },
 };
 
-function factOf(name: string, text: string): string {
+function detailOf(name: string, text: string): string {
   return new RegExp(`\\b${name}=(\\S+?)\\.? `).exec(text)?.[1] ?? '';
 }
 

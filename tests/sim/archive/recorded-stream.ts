@@ -64,8 +64,8 @@ export class RecordedStream {
    */
   onEnded(position: number): void {
     if (position < this.survivingPosition) {
-      const facts = `recordingId=${this.recordingId} end=${position} expected=${this.survivingPosition}`;
-      throw new Error(`lost data: ${facts}`);
+      const details = `recordingId=${this.recordingId} end=${position} expected=${this.survivingPosition}`;
+      throw new Error(`lost data: ${details}`);
     }
     while (this.endPosition > position) {
       this.#ends.pop();

@@ -74,9 +74,9 @@ export class RecordingModel {
   /** Compares the files with what was sent. @returns the frames that are left. */
   check(files: Files, directory: string, descriptor: RecordingDescriptor): readonly SentFrame[] {
     const { stopPosition, startPosition } = descriptor;
-    const facts = `recordingId=${this.recordingId} stopPosition=${stopPosition} expected=${this.#survivingPosition}`;
+    const details = `recordingId=${this.recordingId} stopPosition=${stopPosition} expected=${this.#survivingPosition}`;
     if (stopPosition < this.#survivingPosition) {
-      throw new Error(`lost data: ${facts}`);
+      throw new Error(`lost data: ${details}`);
     }
     const cursor = new FrameCursor(new SegmentStore(files, directory), descriptor, startPosition);
     let index = 0;
@@ -84,13 +84,13 @@ export class RecordingModel {
       const frame = frameOf(cursor);
       if (!isSame(frame, this.#sent[index])) {
         const sent = JSON.stringify(this.#sent[index])?.slice(0, 200);
-        throw new Error(`wrong frame: ${facts} found=${JSON.stringify(frame).slice(0, 200)} sent=${sent}`);
+        throw new Error(`wrong frame: ${details} found=${JSON.stringify(frame).slice(0, 200)} sent=${sent}`);
       }
       index++;
     }
     cursor.close();
     if (cursor.endPosition !== stopPosition) {
-      throw new Error(`recording ends early: ${facts} end=${cursor.endPosition} problem=${cursor.problem}`);
+      throw new Error(`recording ends early: ${details} end=${cursor.endPosition} problem=${cursor.problem}`);
     }
     this.#cut(stopPosition);
     this.#writtenPosition = stopPosition;

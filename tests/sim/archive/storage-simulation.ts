@@ -29,7 +29,7 @@ const START_FAULT_RATE = 0.3;
 const START_CALLS = 60;
 const FAULT_RATE = 0.002;
 const NS_PER_MS = 1_000_000;
-const FACTS = {
+const INFO = {
   startTimestamp: 0,
   initialTermId: 7,
   segmentFileLength: TEST_TERM_LENGTH,
@@ -191,7 +191,7 @@ export class StorageSimulation implements SimulatedRun {
     const startPosition = this.world.random.pick([0, 4096, 3 * TEST_TERM_LENGTH + 64]);
     const sessionId = ++this.#logCount;
     const stream = stage.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
-    const descriptor = catalog.add({ ...FACTS, startPosition, sessionId });
+    const descriptor = catalog.add({ ...INFO, startPosition, sessionId });
     this.#log.note('record', `${descriptor.recordingId}@${startPosition}`);
     if (fileSyncLevel > 0) {
       catalog.makeDurable();

@@ -115,9 +115,9 @@ export class HostileScene {
     for (const node of this.#cluster.nodes.filter(({ role }) => role !== undefined)) {
       const lengths = this.#logLengths(node);
       const memory = lengths.reduce((sum, length) => sum + length, 0);
-      const facts = `member=${node.id} streams=${lengths.length} memory=${memory}`;
-      expectThat(lengths.length <= MAX_STREAMS, () => `the hostile client has too many streams: ${facts}`);
-      expectThat(memory <= MAX_MEMORY + MEMORY_TOLERANCE, () => `the hostile client takes too much memory: ${facts}`);
+      const details = `member=${node.id} streams=${lengths.length} memory=${memory}`;
+      expectThat(lengths.length <= MAX_STREAMS, () => `the hostile client has too many streams: ${details}`);
+      expectThat(memory <= MAX_MEMORY + MEMORY_TOLERANCE, () => `the hostile client takes too much memory: ${details}`);
     }
   }
 

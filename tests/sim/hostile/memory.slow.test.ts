@@ -223,7 +223,7 @@ describe('an archive', () => {
     );
     let answerCount = 0;
     const sessionOf = (identity: string) => ({
-      facts: { image: { identity } },
+      info: { image: { identity } },
       isBlocked: true,
       responses: { positionReport: () => answerCount++ },
     });

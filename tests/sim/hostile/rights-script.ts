@@ -182,10 +182,10 @@ async function protectedState(operator: Client, rights: readonly TopicRight[]): 
 }
 
 function expectLittleJunk(length: number, durationMs: number): void {
-  const facts = `length=${length} durationMs=${durationMs}`;
+  const details = `length=${length} durationMs=${durationMs}`;
   expectThat(
     length <= JUNK_LENGTH + JUNK_LENGTH_PER_MS * durationMs,
-    () => `a key that may change nothing has filled the log: ${facts}`,
+    () => `a key that may change nothing has filled the log: ${details}`,
   );
 }
 

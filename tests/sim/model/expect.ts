@@ -5,14 +5,14 @@ export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 }
 
-/** @throws InvariantViolation unless the condition holds. `facts` are called only then. */
-export function expectThat(condition: boolean, facts: () => string): asserts condition {
+/** @throws InvariantViolation unless the condition holds. `details` is called only then. */
+export function expectThat(condition: boolean, details: () => string): asserts condition {
   if (!condition) {
-    throw new InvariantViolation(facts());
+    throw new InvariantViolation(details());
   }
 }
 
 /** @throws InvariantViolation */
-export function violated(facts: string): never {
-  throw new InvariantViolation(facts);
+export function violated(details: string): never {
+  throw new InvariantViolation(details);
 }

@@ -33,20 +33,20 @@ export class ImageFollower {
     this.#position = image.joinPosition;
     this.#lastImagePosition = image.joinPosition;
     this.#index = ledger.indexAt(image.joinPosition);
-    const { facts } = ledger;
+    const { info } = ledger;
     const isSame =
-      image.sessionId === facts.sessionId &&
-      image.initialTermId === facts.initialTermId &&
-      image.termBufferLength === facts.termLength &&
-      image.mtuLength - HEADER_LENGTH === facts.maxPayloadLength;
-    expectThat(isSame, () => `image of another stream: image=${image} stream=${JSON.stringify(facts)}`);
+      image.sessionId === info.sessionId &&
+      image.initialTermId === info.initialTermId &&
+      image.termBufferLength === info.termLength &&
+      image.mtuLength - HEADER_LENGTH === info.maxPayloadLength;
+    expectThat(isSame, () => `image of another stream: image=${image} stream=${JSON.stringify(info)}`);
   }
 
   onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const { facts } = this.ledger;
+    const { info } = this.ledger;
     const end = header.position;
     const start = end - alignedFrameLength(length);
-    const isOfStream = header.sessionId === facts.sessionId && header.streamId === facts.streamId;
+    const isOfStream = header.sessionId === info.sessionId && header.streamId === info.streamId;
     expectThat(isOfStream, () => `fragment of another stream: ${describe(header)}`);
     this.onFrame(buffer, offset - HEADER_LENGTH, length, { start, end, flags: header.flags });
   }
@@ -64,9 +64,9 @@ export class ImageFollower {
       start === nextStart || this.mayLose,
       () => `fragment left out: start=${start} next=${nextStart} of ${JSON.stringify(entry)}`,
     );
-    const fragmentIndex = (start - entry.start) / (this.ledger.facts.maxPayloadLength + HEADER_LENGTH);
-    const from = fragmentIndex * this.ledger.facts.maxPayloadLength;
-    const expectedLength = Math.min(this.ledger.facts.maxPayloadLength, entry.length - from);
+    const fragmentIndex = (start - entry.start) / (this.ledger.info.maxPayloadLength + HEADER_LENGTH);
+    const from = fragmentIndex * this.ledger.info.maxPayloadLength;
+    const expectedLength = Math.min(this.ledger.info.maxPayloadLength, entry.length - from);
     const expectedFlags = (from === 0 ? BEGIN_FLAG : 0) | (from + expectedLength === entry.length ? END_FLAG : 0);
     const isRight = Number.isInteger(fragmentIndex) && length === expectedLength && flags === expectedFlags;
     expectThat(isRight, () => {

@@ -24,7 +24,7 @@ export interface LedgerEntry {
   state: EntryState;
 }
 
-export interface StreamFacts {
+export interface StreamInfo {
   readonly sessionId: number;
   readonly streamId: number;
   readonly initialTermId: number;
@@ -34,7 +34,7 @@ export interface StreamFacts {
 
 export class StreamLedger {
   readonly key: string;
-  readonly facts: StreamFacts;
+  readonly info: StreamInfo;
   readonly entries: LedgerEntry[] = [];
   /** Number of open publishers, without those of clients that are timing out. */
   openPublishers = 0;
@@ -45,9 +45,9 @@ export class StreamLedger {
   imageCount = 0;
   #end: number | undefined;
 
-  constructor(key: string, facts: StreamFacts) {
+  constructor(key: string, info: StreamInfo) {
     this.key = key;
-    this.facts = facts;
+    this.info = info;
   }
 
   /** Stream position after the last entry; undefined without one. */
@@ -93,7 +93,7 @@ export class StreamLedger {
 
   /** Length of a message in the stream, in bytes. */
   framedLength(length: number): number {
-    const { maxPayloadLength } = this.facts;
+    const { maxPayloadLength } = this.info;
     if (length <= maxPayloadLength) {
       return align(length + HEADER_LENGTH);
     }
@@ -104,7 +104,7 @@ export class StreamLedger {
 
   #moveTo(start: number, end: number): void {
     const before = this.#end;
-    const { termLength } = this.facts;
+    const { termLength } = this.info;
     expectThat(before === undefined || start >= before, () => `published twice: start=${start} before=${before}`);
     // The only gap between two messages is the rest of a term that was too short for the second one.
     const isContinued = before === undefined || start === before || start % termLength === 0;

@@ -43,7 +43,7 @@ export class Subscriber {
 
   wants(ledger: StreamLedger): boolean {
     const { streamId, sessionId } = this.wishes;
-    return streamId === ledger.facts.streamId && (sessionId === undefined || sessionId === ledger.facts.sessionId);
+    return streamId === ledger.info.streamId && (sessionId === undefined || sessionId === ledger.info.sessionId);
   }
 
   onAvailable(image: Image, ledger: StreamLedger): void {
@@ -87,7 +87,7 @@ export class Subscriber {
   /** Checks a block of complete frames. */
   readonly onBlock = (buffer: AtomicBuffer, offset: number, length: number, sessionId: number): void => {
     const follower = this.#followerOfBlock(sessionId, offset, buffer.getInt32(offset + TERM_ID_OFFSET));
-    const { initialTermId, termLength } = follower.ledger.facts;
+    const { initialTermId, termLength } = follower.ledger.info;
     for (let frameOffset = offset; frameOffset < offset + length; ) {
       const frameLength = buffer.getInt32(frameOffset);
       const payloadLength = frameLength - HEADER_LENGTH;
@@ -106,7 +106,7 @@ export class Subscriber {
   #followerOfBlock(sessionId: number, offset: number, termId: number): ImageFollower {
     for (const follower of this.followers.values()) {
       const { image, ledger } = follower;
-      const { initialTermId, termLength } = ledger.facts;
+      const { initialTermId, termLength } = ledger.info;
       const position = ((termId - initialTermId) | 0) * termLength + offset;
       if (image.sessionId === sessionId && !image.isClosed && image.position === position) {
         return follower;

@@ -9,7 +9,7 @@ import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { isAeronError } from '@aeron/core';
 import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
-import type { StreamFacts, StreamLedger } from '../model/stream-ledger.ts';
+import type { StreamInfo, StreamLedger } from '../model/stream-ledger.ts';
 import type { DriverNode } from '../nodes/driver-node.ts';
 import { Publisher } from '../nodes/publisher.ts';
 import { Subscriber } from '../nodes/subscriber.ts';
@@ -31,7 +31,7 @@ const TOLERATED_ERRORS = [/^failed to map log buffer: .*ENOENT/];
 /** The parts of the simulation that an application uses. */
 export interface ApplicationDependencies {
   readonly world: SimulatedWorld;
-  ledger(key: string, facts: StreamFacts): StreamLedger;
+  ledger(key: string, info: StreamInfo): StreamLedger;
   note(what: string): void;
   readonly onProblem: (problem: Error) => void;
 }
@@ -232,8 +232,8 @@ export class Application {
       : aeron.getPublication(registrationId);
     if (publication !== null) {
       const { sessionId, streamId, initialTermId, termBufferLength: termLength, maxPayloadLength } = publication;
-      const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
-      const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), facts);
+      const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
+      const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), info);
       end.publisher = new Publisher(publication, end.wish.isExclusive, ledger);
       this.#dependencies.note(`${this.name}: open ${publication}`);
     }
@@ -386,8 +386,8 @@ export class Application {
     }
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength, correlationId } = image;
     const { streamId } = end.wish;
-    const facts = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - HEADER_LENGTH };
-    const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), facts);
+    const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - HEADER_LENGTH };
+    const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), info);
     end.subscriber.onAvailable(image, ledger);
     this.imageCount++;
     this.#dependencies.note(`${this.name}: image ${image}`);

@@ -124,11 +124,11 @@ function pairs({ applications }: UdpSimulation): { publication: PublicationEnd; 
 
 function checkHeard(publication: PublicationEnd, { route, wish, subscriber }: SubscriptionEnd): void {
   const ledger = open(publication).ledger;
-  const facts = (): string => `route=${route.kind} stream=${ledger.key} by ${wish.channel}`;
+  const details = (): string => `route=${route.kind} stream=${ledger.key} by ${wish.channel}`;
   const follower = [...(subscriber?.followers.values() ?? [])].find((each) => each.ledger === ledger);
-  expectThat(follower !== undefined, () => `no image: ${facts()} ${publication.publisher?.publication}`);
+  expectThat(follower !== undefined, () => `no image: ${details()} ${publication.publisher?.publication}`);
   const missing = follower.missing();
-  expectThat(missing === undefined, () => `never heard: ${JSON.stringify(missing)} ${facts()} ${follower.image}`);
+  expectThat(missing === undefined, () => `never heard: ${JSON.stringify(missing)} ${details()} ${follower.image}`);
 }
 
 async function publishMore(simulation: UdpSimulation): Promise<void> {

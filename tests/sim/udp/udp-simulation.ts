@@ -11,7 +11,7 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
-import { type StreamFacts, StreamLedger } from '../model/stream-ledger.ts';
+import { type StreamInfo, StreamLedger } from '../model/stream-ledger.ts';
 import { DriverNode } from '../nodes/driver-node.ts';
 import type { RunSummary } from '../simulation.ts';
 import { Application } from './application.ts';
@@ -89,7 +89,7 @@ export class UdpSimulation {
       (driver) =>
         new Application(driver.options.hostName, driver, {
           world: this.world,
-          ledger: (key, facts) => this.#ledger(key, facts),
+          ledger: (key, info) => this.#ledger(key, info),
           note: (what) => this.note(what),
           onProblem,
         }),
@@ -194,8 +194,8 @@ export class UdpSimulation {
     }
   }
 
-  #ledger(key: string, facts: StreamFacts): StreamLedger {
-    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, facts);
+  #ledger(key: string, info: StreamInfo): StreamLedger {
+    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, info);
     this.ledgers.set(key, ledger);
     return ledger;
   }

@@ -201,8 +201,8 @@ class TopicCheck {
       const entry = this.#byCall.get(call);
       const before = newest.get(program);
       if (entry !== undefined && before !== undefined && (entry.era - before.era || entry.offset - before.offset) < 0) {
-        const facts = `program=${program} calls=${before.call},${call} offsets=${before.offset},${entry.offset}`;
-        this.#report('reordered', `a message has passed an earlier one of its producer: ${facts}`);
+        const details = `program=${program} calls=${before.call},${call} offsets=${before.offset},${entry.offset}`;
+        this.#report('reordered', `a message has passed an earlier one of its producer: ${details}`);
       }
       if (entry !== undefined) {
         newest.set(program, entry);
@@ -229,8 +229,8 @@ class TopicCheck {
       const remains = offset >= this.#remains.firstOffset && this.#isIn({ era, offset }, this.#history.restores.length);
       const isWrong = first === undefined ? remains : this.#idOf(first) !== id;
       if (isWrong) {
-        const facts = `calls=${first?.call},${call} offset=${offset}`;
-        this.#report('lost', `a message was dropped as the duplicate of another one: ${facts}`);
+        const details = `calls=${first?.call},${call} offset=${offset}`;
+        this.#report('lost', `a message was dropped as the duplicate of another one: ${details}`);
       }
     }
   }
@@ -280,12 +280,12 @@ class TopicCheck {
   #checkSequence(who: string, messages: readonly Seen[]): void {
     for (let index = 1; index < messages.length; index++) {
       const [before, next] = [messages[index - 1], messages[index]] as [Seen, Seen];
-      const facts = `offsets=${before.offset},${next.offset}`;
+      const details = `offsets=${before.offset},${next.offset}`;
       if (next.offset !== before.offset + 1) {
         const kind = next.offset > before.offset ? 'gap' : 'doubled';
-        this.#report(kind, `${who} has not got the next message: ${facts}`);
+        this.#report(kind, `${who} has not got the next message: ${details}`);
       } else if (!this.#isIn(this.#placeOf(before), this.#eraAt(next.timeMs))) {
-        this.#report('gap', `${who} has gone on in another history without an error: ${facts}`);
+        this.#report('gap', `${who} has gone on in another history without an error: ${details}`);
       }
     }
   }
@@ -307,8 +307,8 @@ class TopicCheck {
     for (const { epoch = 0, began, message, program } of handlings) {
       const later = grants.find((grant) => grant.epoch > epoch && grant.at.step < began.step);
       if (later !== undefined && !isUpset(this.#history, consumer, later.at, later.at)) {
-        const facts = `program=${program} offset=${message.offset} timeMs=${began.timeMs} replacedMs=${later.at.timeMs}`;
-        this.#report('two instances', `an instance has begun a message after it was replaced: ${facts}`);
+        const details = `program=${program} offset=${message.offset} timeMs=${began.timeMs} replacedMs=${later.at.timeMs}`;
+        this.#report('two instances', `an instance has begun a message after it was replaced: ${details}`);
       }
     }
   }

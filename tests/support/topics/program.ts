@@ -83,8 +83,8 @@ export async function publish(
   const value = Buffer.alloc(length, `${publishes.length} `);
   const options = { key, id, headers: { call: String(publishes.length) }, delay: delayMs };
   const checksum = checksumOf({ ...options, value });
-  const facts = { topic: topic.name, program, key, id, length, checksum, delayMs };
-  const call: Publish = { ...facts, began: scene.now(), outcome: 'unknown' };
+  const info = { topic: topic.name, program, key, id, length, checksum, delayMs };
+  const call: Publish = { ...info, began: scene.now(), outcome: 'unknown' };
   publishes.push(call);
   const result = await topic.publish(value, options).then(
     ({ offset, isDuplicate }) => ({ outcome: isDuplicate ? 'duplicate' : 'stored', offset }),

@@ -85,7 +85,7 @@ export class WorkCheck {
     }
     // The signal of a blocked program can't fire. Its function has begun with at least half of a deadline left.
     if (!(before.wasBlocked && handling.began.timeMs - before.began.timeMs >= this.#history.deadlineMs / 2)) {
-      this.#report('two holders', `two workers hold one key: ${factsOf(before, handling)}`);
+      this.#report('two holders', `two workers hold one key: ${infoOf(before, handling)}`);
     }
   }
 
@@ -95,10 +95,10 @@ export class WorkCheck {
     }
     const isRunRepeated = RUN_REASONS.includes(handling.repeatReason) && earlier.some(({ done }) => done !== undefined);
     if (handling.message.offset < before.message.offset && !isRunRepeated) {
-      this.#report('reordered', `a worker has got an earlier message of a key: ${factsOf(before, handling)}`);
+      this.#report('reordered', `a worker has got an earlier message of a key: ${infoOf(before, handling)}`);
     }
     if (handling.message.offset > before.message.offset && this.#callOf(before).key === SICK_KEYS[0]) {
-      this.#report('reordered', `a message has passed one that waits: ${factsOf(before, handling)}`);
+      this.#report('reordered', `a message has passed one that waits: ${infoOf(before, handling)}`);
     }
   }
 
@@ -123,12 +123,12 @@ export class WorkCheck {
       reset: this.#consumer.resets.length > 0,
     };
     if (isTrue[reason ?? ''] !== true) {
-      this.#report('false repeat', `a message has come again without its reason: ${factsOf(last, handling)}`);
+      this.#report('false repeat', `a message has come again without its reason: ${infoOf(last, handling)}`);
     }
     const reported =
       hasRefusal || reason === 'reset' ? undefined : earlier.find((each) => this.#isReported(each, began));
     if (reported !== undefined) {
-      this.#report('false repeat', `finished work has not counted: ${factsOf(reported, handling)}`);
+      this.#report('false repeat', `finished work has not counted: ${infoOf(reported, handling)}`);
     }
   }
 
@@ -156,7 +156,7 @@ export class WorkCheck {
     const isChosen = last?.retryMs !== undefined && !last.isOverdue && !last.wasBlocked && repeatReason === 'failed';
     const dueMs = isChosen && !this.#isUpset(last, handling) ? (last.failed as Moment).timeMs + (last.retryMs ?? 0) : 0;
     if (began.timeMs + CLOCK_TOLERANCE_MS < dueMs) {
-      this.#report('early', `a retry has come before its time: ${factsOf(last as Handling, handling)}`);
+      this.#report('early', `a retry has come before its time: ${infoOf(last as Handling, handling)}`);
     }
   }
 
@@ -210,7 +210,7 @@ function isUnclean({ done, isOverdue, hasCrashed, wasBlocked }: Handling): boole
   return done === undefined || isOverdue === true || hasCrashed === true || wasBlocked === true;
 }
 
-function factsOf(first: Handling, second: Handling): string {
+function infoOf(first: Handling, second: Handling): string {
   const both = (of: (handling: Handling) => unknown): string => `${of(first)},${of(second)}`;
   return [
     `offsets=${both(({ message }) => message.offset)}`,

@@ -86,7 +86,7 @@ const operations = {
         };
   },
 
-  /** Facts of each image of a subscription. */
+  /** Info of each image of a subscription. */
   images: ({ handle }) =>
     resources.get(handle).subscription.images.map((image) => {
       const { sessionId, correlationId, sourceIdentity, position, activeTransportCount } = image;

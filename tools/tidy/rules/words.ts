@@ -16,6 +16,7 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\b((wake|data|counter|log) topics?|topic\.(arm|signal))\b/, 'wait queue'],
   [/\bdoors?\b/, 'entry point'],
   [/\b(wiring|surroundings)\b/, 'dependencies'],
+  [/\bfacts\b/, 'info, or details'],
 ];
 
 /** `Ports` is left for an alias that picks ports to the operating system. */

@@ -22,8 +22,8 @@ import { hasValidChecksum } from './payload-checksums.ts';
 
 const crc32 = createChecksum('CRC-32');
 
-/** Facts about a stream that its frame headers must agree with. */
-export interface StreamFacts {
+/** Info about a stream that its frame headers must agree with. */
+export interface StreamInfo {
   readonly termBufferLength: number;
   readonly initialTermId: number;
   readonly streamId: number;
@@ -32,19 +32,19 @@ export interface StreamFacts {
 export class FrameVerifier {
   /** The epoch of the last frame whose frame checksum was valid. */
   lastEpoch = NO_EPOCH;
-  readonly #facts: StreamFacts;
+  readonly #info: StreamInfo;
   readonly spans: readonly EpochSpan[];
   #span = spanOf(0, NO_EPOCH);
   #spanEnd = 0;
 
-  constructor(facts: StreamFacts, spans: readonly EpochSpan[]) {
-    this.#facts = facts;
+  constructor(info: StreamInfo, spans: readonly EpochSpan[]) {
+    this.#info = info;
     this.spans = spans;
   }
 
   /** @returns why this can't be the header of the frame at this position. */
   headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
-    const { termBufferLength, initialTermId, streamId } = this.#facts;
+    const { termBufferLength, initialTermId, streamId } = this.#info;
     const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
     const termId = computeTermIdFromPosition(position, termBufferLength, initialTermId);
     const type = buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET);

@@ -422,8 +422,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     // A closed Aeron client has already reported why it closed, so a second error would only repeat that.
     if (!this.aeron.isClosed) {
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
-      const facts = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
-      this.config.errorHandler(new AeronError('ARCHIVE_DISCONNECTED', `${text}: ${facts}`, { category: 'WARN' }));
+      const details = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
+      this.config.errorHandler(new AeronError('ARCHIVE_DISCONNECTED', `${text}: ${details}`, { category: 'WARN' }));
     }
   }
 

@@ -39,7 +39,7 @@ export function archiveCounter(
 }
 
 /** A recording while it is active. */
-export interface RecordingCounterFacts {
+export interface RecordingCounterInfo {
   readonly recordingId: number;
   readonly sessionId: number;
   readonly streamId: number;
@@ -48,9 +48,9 @@ export interface RecordingCounterFacts {
 }
 
 /** The counter with the recorded position. */
-export function recordingCounter(facts: RecordingCounterFacts, archiveId: bigint): ArchiveCounterDetails {
-  const { recordingId, sessionId, streamId, strippedChannel } = facts;
-  const sourceIdentity = facts.sourceIdentity.slice(0, MAX_SOURCE_IDENTITY_LENGTH);
+export function recordingCounter(info: RecordingCounterInfo, archiveId: bigint): ArchiveCounterDetails {
+  const { recordingId, sessionId, streamId, strippedChannel } = info;
+  const sourceIdentity = info.sourceIdentity.slice(0, MAX_SOURCE_IDENTITY_LENGTH);
   const archiveIdOffset = RECORDING_KEY.sourceIdentity + sourceIdentity.length;
   const key = AtomicBuffer.allocate(archiveIdOffset + INT64_LENGTH);
   key.putBigInt64(RECORDING_KEY.recordingId, BigInt(recordingId));

@@ -78,7 +78,7 @@ describe('a catalog', () => {
     expect(again.add(RECORDING).recordingId).toBe(2);
   });
 
-  it('refuses facts that can not be true, and changes nothing then', () => {
+  it('refuses details that can not be true, and changes nothing then', () => {
     const catalog = open();
     expect(() => catalog.add({ ...RECORDING, termBufferLength: 1000 })).toThrow('termBufferLength=1000');
     const recording = catalog.add(RECORDING);
@@ -90,21 +90,21 @@ describe('a catalog', () => {
   it('finds the same as a search of all entries, after any changes', () => {
     const catalog = open();
     const random = new SeededRandom(1);
-    const someFacts = () => ({
+    const someInfo = () => ({
       streamId: random.nextInt(3),
       sessionId: random.nextInt(2),
       originalChannel: `aeron:ipc?alias=${random.nextInt(2)}`,
     });
     for (let step = 0; step < 100; step++) {
-      catalog.add({ ...RECORDING, ...someFacts() });
+      catalog.add({ ...RECORDING, ...someInfo() });
       catalog.update(random.pick(catalog.entries).recordingId, {
-        ...someFacts(),
+        ...someInfo(),
         state: random.pick(Object.values(RecordingState)),
       });
       if (random.chance(0.1)) {
         catalog.compact();
       }
-      const { streamId, sessionId, originalChannel } = someFacts();
+      const { streamId, sessionId, originalChannel } = someInfo();
       const filter = {
         streamId,
         sessionId,

@@ -171,7 +171,7 @@ export class Catalog {
   }
 
   /**
-   * Adds a recording, which is active unless the facts say where it stopped.
+   * Adds a recording, which is active unless `info` says where it stopped.
    *
    * @throws ArchiveError if the description is impossible.
    */

@@ -18,8 +18,8 @@ import { SegmentReader } from './segment-store.ts';
 
 const READ_LENGTH = 1024 * 1024;
 
-/** Facts about a recording that its frames must agree with. */
-export type FrameFacts = Pick<
+/** Info about a recording that its frames must agree with. */
+export type FrameInfo = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'
 >;
@@ -46,7 +46,7 @@ export class FrameCursor {
   offset = 0;
   /** Without it, the walk is slow, but gets as far as the frame that has a bad sector. */
   readsAhead = true;
-  readonly #facts: FrameFacts;
+  readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
   #nextPosition: number;
@@ -59,11 +59,11 @@ export class FrameCursor {
    * @param position start of the first frame.
    * @param buffer to read into; one of `createFrameBuffer`, to be used again after the walk.
    */
-  constructor(store: SegmentStore, facts: FrameFacts, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
+  constructor(store: SegmentStore, info: FrameInfo, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
     this.buffer = buffer;
-    this.#facts = facts;
-    this.#verifier = new FrameVerifier(facts, []);
-    this.#reader = new SegmentReader(store, facts);
+    this.#info = info;
+    this.#verifier = new FrameVerifier(info, []);
+    this.#reader = new SegmentReader(store, info);
     this.position = position;
     this.#nextPosition = position;
   }
@@ -75,7 +75,7 @@ export class FrameCursor {
 
   /** The offset of the frame in its segment file. */
   get fileOffset(): number {
-    return this.position - segmentBasePosition(this.#facts, this.position);
+    return this.position - segmentBasePosition(this.#info, this.position);
   }
 
   /** Moves to the next frame. @returns false at the end; see `problem`. */
@@ -129,8 +129,8 @@ export function createFrameBuffer(): AtomicBuffer {
 }
 
 /** @returns the reason why no frame of the recording begins at this position; undefined if one does. */
-export function frameProblem(store: SegmentStore, facts: FrameFacts, position: number): string | undefined {
-  const frame = new FrameCursor(store, facts, position);
+export function frameProblem(store: SegmentStore, info: FrameInfo, position: number): string | undefined {
+  const frame = new FrameCursor(store, info, position);
   try {
     return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
   } finally {

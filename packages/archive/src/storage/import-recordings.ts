@@ -15,7 +15,7 @@ const CATALOG_CAPACITY = 4096;
 const FIRST_EPOCH = 1;
 
 interface ImportedRecording {
-  readonly facts: Required<NewRecording>;
+  readonly info: Required<NewRecording>;
   /** All from the start position to the stop position. */
   readonly frames: Iterable<StoredFrame>;
 }
@@ -31,8 +31,8 @@ export function* importRecordings(
   const config = { archiveDirectoryName: directory, catalogCapacity: CATALOG_CAPACITY, catalogFileSyncLevel: 1 };
   const catalog = new Catalog(config, { files, isOwnVersion: true });
   try {
-    for (const { facts, frames } of recordings) {
-      const descriptor = catalog.add(facts);
+    for (const { info, frames } of recordings) {
+      const descriptor = catalog.add(info);
       recordingIds.push(descriptor.recordingId);
       const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
       const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no
+ * Decides what remains of a recording after a crash, from the details that recording-end.ts has gathered. It touches no
  * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
  * `DAMAGE_ROWS` that applies adds to the damage that is noted. See ADR 212.
  *
@@ -11,7 +11,7 @@ import { assert } from '@aeron/core/internal';
 import { joinDamage } from './catalog-rules.ts';
 import type { Damage } from './commit-file.ts';
 import { NULL_POSITION } from './recording-descriptor.ts';
-import type { CommonFacts, PlainFacts, ProtectedFacts, RecordingFacts } from './recording-end.ts';
+import type { CommonInfo, PlainInfo, ProtectedInfo, RecordingInfo } from './recording-end.ts';
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { VerifiedRange } from './verify-frames.ts';
@@ -21,20 +21,18 @@ const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
 /** The generation of a new recording whose commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
-const wasActive = ({ descriptor }: CommonFacts): boolean => descriptor.stopPosition === NULL_POSITION;
+const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPosition === NULL_POSITION;
 
 /** Each row gives the stop position, or undefined if it does not apply. */
 const END_ROWS = {
-  ACTIVE: (facts) => (wasActive(facts) ? facts.intactPosition : undefined),
+  ACTIVE: (info) => (wasActive(info) ? info.intactPosition : undefined),
   // The catalog reached the disk before the last frames did.
-  TAIL_LOST: (facts) => {
-    const isShort = facts.intactPosition < facts.descriptor.stopPosition;
-    return isShort && facts.mayLackBlocks && (!facts.isProtected || facts.isTailTorn)
-      ? facts.intactPosition
-      : undefined;
+  TAIL_LOST: (info) => {
+    const isShort = info.intactPosition < info.descriptor.stopPosition;
+    return isShort && info.mayLackBlocks && (!info.isProtected || info.isTailTorn) ? info.intactPosition : undefined;
   },
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
-} satisfies Record<string, (facts: RecordingFacts) => number | undefined>;
+} satisfies Record<string, (info: RecordingInfo) => number | undefined>;
 
 /** Of two rows that name the same position, the earlier one gives the reason. */
 const DAMAGE_ROWS = {
@@ -44,17 +42,17 @@ const DAMAGE_ROWS = {
       : { position, end: 'unknown', reason: 'the catalog or the commit file is older than the segment files' },
   CONFIRMED_DAMAGED: ({ lastConfirmed, isDurablePositionExact }) =>
     lastConfirmed && damageOf(lastConfirmed, isDurablePositionExact ? 'damaged' : 'unknown'),
-  TAIL_DAMAGED: (facts) =>
-    facts.isTailTorn || facts.lastConfirmed?.problem !== undefined
+  TAIL_DAMAGED: (info) =>
+    info.isTailTorn || info.lastConfirmed?.problem !== undefined
       ? undefined
-      : damageOf(facts.tail, wasActive(facts) ? 'unknown' : 'damaged'),
-  COMMIT_FILE_LOST: (facts) =>
-    wasActive(facts) && isCommitFileLost(facts)
-      ? { position: facts.tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
+      : damageOf(info.tail, wasActive(info) ? 'unknown' : 'damaged'),
+  COMMIT_FILE_LOST: (info) =>
+    wasActive(info) && isCommitFileLost(info)
+      ? { position: info.tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
       : undefined,
   SEGMENT_SHORT: ({ shortSegment }) =>
     shortSegment && damageOf(shortSegment.range, shortSegment.isLast ? 'damaged' : 'intact'),
-} satisfies Record<string, (facts: ProtectedFacts) => Damage | undefined>;
+} satisfies Record<string, (info: ProtectedInfo) => Damage | undefined>;
 
 interface End {
   readonly row: keyof typeof END_ROWS;
@@ -80,43 +78,43 @@ export interface ProtectedPlan extends End {
 /**
  * For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found.
  */
-export function planPlainRepair(facts: PlainFacts): PlainPlan {
-  const { descriptor, mark, mayLackBlocks, lastSegmentPosition } = facts;
-  const end = decideEnd(facts);
+export function planPlainRepair(info: PlainInfo): PlainPlan {
+  const { descriptor, mark, mayLackBlocks, lastSegmentPosition } = info;
+  const end = decideEnd(info);
   const { stopPosition } = end;
   // After a kill, the search begins in the last segment file, so it also cuts at damage in data that was synced.
   if (mark !== undefined && mayLackBlocks) {
-    assertKeeps(facts, end, mark.durablePosition);
+    assertKeeps(info, end, mark.durablePosition);
   }
   const mayHaveRemains =
-    wasActive(facts) || mayLackBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
-  return { ...end, ...planSync(facts, stopPosition), mayHaveRemains };
+    wasActive(info) || mayLackBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
+  return { ...end, ...planSync(info, stopPosition), mayHaveRemains };
 }
 
-export function planProtectedRepair(facts: ProtectedFacts): ProtectedPlan {
-  const end = decideEnd(facts);
+export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
+  const end = decideEnd(info);
   const damageRows: (keyof typeof DAMAGE_ROWS)[] = [];
   let damage: Damage | undefined;
   for (const [row, find] of Object.entries(DAMAGE_ROWS)) {
-    const found = find(facts);
+    const found = find(info);
     if (found !== undefined) {
       damageRows.push(row as keyof typeof DAMAGE_ROWS);
       damage = joinDamage(damage, found);
     }
   }
-  assertKeeps(facts, end, facts.durablePosition);
+  assertKeeps(info, end, info.durablePosition);
   assert(
-    (facts.laterFramePosition ?? end.stopPosition) === end.stopPosition,
+    (info.laterFramePosition ?? end.stopPosition) === end.stopPosition,
     'a repair must look for later frames where the recording ends',
   );
-  const hasFlaw = facts.lastConfirmed?.problem !== undefined || (facts.tail.problem !== undefined && !facts.isTailTorn);
+  const hasFlaw = info.lastConfirmed?.problem !== undefined || (info.tail.problem !== undefined && !info.isTailTorn);
   assert(!hasFlaw || damage !== undefined, 'a repair must note each flaw that is no torn tail as damage');
   return { ...end, damageRows, damage };
 }
 
-function decideEnd(facts: RecordingFacts): End {
+function decideEnd(info: RecordingInfo): End {
   for (const [row, find] of Object.entries(END_ROWS)) {
-    const stopPosition = find(facts);
+    const stopPosition = find(info);
     if (stopPosition !== undefined) {
       return { row, stopPosition } as End;
     }
@@ -125,8 +123,8 @@ function decideEnd(facts: RecordingFacts): End {
 }
 
 /** Old or damaged files can confirm more than a stopped recording has. Then all that it has must remain. */
-function assertKeeps(facts: CommonFacts, { row, stopPosition }: End, durablePosition: number): void {
-  const oldStopPosition = wasActive(facts) ? Number.POSITIVE_INFINITY : facts.descriptor.stopPosition;
+function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
+  const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
   assert(
     stopPosition >= Math.min(durablePosition, oldStopPosition),
@@ -135,7 +133,7 @@ function assertKeeps(facts: CommonFacts, { row, stopPosition }: End, durablePosi
   assert(stopPosition <= oldStopPosition, `a repair must not make a stopped recording longer: ${text}`);
 }
 
-function planSync({ descriptor, mark, boot }: PlainFacts, stopPosition: number) {
+function planSync({ descriptor, mark, boot }: PlainInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
     return { rewritePosition: undefined, isDurable: mark !== undefined }; // it was read back from the disk
   }
@@ -144,8 +142,8 @@ function planSync({ descriptor, mark, boot }: PlainFacts, stopPosition: number) 
   return { rewritePosition: isLeftAlone ? undefined : from, isDurable: !isLeftAlone };
 }
 
-function isCommitFileLost(facts: ProtectedFacts): boolean {
-  const { descriptor, generation, confirmation, commitFileGeneration, lastConfirmed, tail } = facts;
+function isCommitFileLost(info: ProtectedInfo): boolean {
+  const { descriptor, generation, confirmation, commitFileGeneration, lastConfirmed, tail } = info;
   // A crash can keep the commit file of a new recording from the disk. But then no frame was written.
   const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
   return (

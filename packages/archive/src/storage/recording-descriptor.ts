@@ -17,7 +17,7 @@ export interface RecordingDescriptor extends RecordingDescriptorFields {
 /** Fields that a new recording does not have yet. */
 type LaterFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopPosition' | 'stopTimestamp';
 
-/** Facts about a recording that is to be added. */
+/** Info about a recording that is to be added. */
 export interface NewRecording extends Omit<RecordingDescriptorFields, LaterFields> {
   /** Left out: the recording is active. */
   readonly stopPosition?: number;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the facts about the end of a recording after a restart. It only reads: plan-repair.ts decides, and
+ * Gathers the details about the end of a recording after a restart. It only reads: plan-repair.ts decides, and
  * recovery.ts acts.
  */
 
@@ -25,7 +25,7 @@ export const LATER_EPOCHS = 4096;
 
 let frameBuffer: AtomicBuffer | undefined;
 
-export interface CommonFacts {
+export interface CommonInfo {
   readonly descriptor: RecordingDescriptor;
   /** Whether unsynced writes may be lost, because the machine may have gone down. */
   readonly mayLackBlocks: boolean;
@@ -33,7 +33,7 @@ export interface CommonFacts {
   readonly intactPosition: number;
 }
 
-export interface PlainFacts extends CommonFacts {
+export interface PlainInfo extends CommonInfo {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
   /** The present boot of the machine; see `bootTag`. */
@@ -44,7 +44,7 @@ export interface PlainFacts extends CommonFacts {
 }
 
 /** What the catalog and the commit file say about a protected recording. */
-export interface RestartFacts extends Pick<CommonFacts, 'mayLackBlocks'> {
+export interface RestartInfo extends Pick<CommonInfo, 'mayLackBlocks'> {
   /** Whether nothing beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
   /** The state of the confirmation in the commit file. */
@@ -55,7 +55,7 @@ export interface RestartFacts extends Pick<CommonFacts, 'mayLackBlocks'> {
   readonly overruled: RecordingDescriptor | undefined;
 }
 
-export interface ProtectedFacts extends CommonFacts, RestartFacts, Omit<CommitRecord, 'spans' | 'damage'> {
+export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecord, 'spans' | 'damage'> {
   readonly isProtected: true;
   /** The last term before the durable position. It is read only if the recording was active. */
   readonly lastConfirmed: VerifiedRange | undefined;
@@ -69,13 +69,13 @@ export interface ProtectedFacts extends CommonFacts, RestartFacts, Omit<CommitRe
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
-export type RecordingFacts = PlainFacts | ProtectedFacts;
+export type RecordingInfo = PlainInfo | ProtectedInfo;
 
 export function inspectPlain(
   store: SegmentStore,
-  known: Pick<PlainFacts, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
+  known: Pick<PlainInfo, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
   checksum: Checksum | undefined,
-): PlainFacts {
+): PlainInfo {
   const { descriptor, mark, boot, lastSegmentPosition } = known;
   const mayLackBlocks = mark !== undefined && mark.boot !== boot;
   let end: IntactEnd = { position: descriptor.stopPosition, damage: undefined };
@@ -86,7 +86,7 @@ export function inspectPlain(
   return { ...known, isProtected: false, mayLackBlocks, intactPosition: end.position, flaw: end.damage };
 }
 
-export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartFacts): ProtectedFacts {
+export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInfo {
   const { descriptor, spans, durablePosition, generation } = record;
   const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
   const wasActive = descriptor.stopPosition === NULL_POSITION;
@@ -148,7 +148,7 @@ function hasEpoch(
 function findShortSegment(
   store: SegmentStore,
   { descriptor, spans, durablePosition }: CommitRecord,
-): ProtectedFacts['shortSegment'] {
+): ProtectedInfo['shortSegment'] {
   const { recordingId, startPosition, segmentFileLength } = descriptor;
   for (let base = segmentBasePosition(descriptor, startPosition); base < durablePosition; base += segmentFileLength) {
     const end = Math.min(base + segmentFileLength, durablePosition);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The facts that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the
+ * The details that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the
  * reference leaves unused:
  *
  * ```

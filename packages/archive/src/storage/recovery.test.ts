@@ -6,7 +6,7 @@ import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';
 import { planPlainRepair, planProtectedRepair } from './plan-repair.ts';
 import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
-import { inspectPlain, inspectProtected, type PlainFacts, type ProtectedFacts } from './recording-end.ts';
+import { inspectPlain, inspectProtected, type PlainInfo, type ProtectedInfo } from './recording-end.ts';
 import { type RecordingRepair, recoverRecordings } from './recovery.ts';
 import { FAILED_SYNC_BOOT } from './recovery-mark.ts';
 import { SegmentStore } from './segment-store.ts';
@@ -178,7 +178,7 @@ describe('the tables of a repair', () => {
   const range = (position: number, problem?: string) => ({ position, problem, isUnwritten: false, lastEpoch: 3 });
   const markOf = (boot: number) => ({ durablePosition: 1024, boot, generation: 0 });
   /** Killed at 2048, of which 1024 were synced. */
-  const PLAIN: PlainFacts = {
+  const PLAIN: PlainInfo = {
     isProtected: false,
     descriptor: stoppedAt(-1),
     mark: markOf(BOOT),
@@ -188,7 +188,7 @@ describe('the tables of a repair', () => {
     intactPosition: 2048,
     flaw: undefined,
   };
-  const PROTECTED: ProtectedFacts = {
+  const PROTECTED: ProtectedInfo = {
     isProtected: true,
     descriptor: stoppedAt(-1),
     generation: 3,
@@ -208,7 +208,7 @@ describe('the tables of a repair', () => {
   const afterPowerLoss = { mark: markOf(5), mayLackBlocks: true };
   const stopped = { descriptor: stoppedAt(4096), lastConfirmed: undefined };
 
-  it.each<[string, Partial<PlainFacts>, object]>([
+  it.each<[string, Partial<PlainInfo>, object]>([
     ['ACTIVE', {}, { stopPosition: 2048, rewritePosition: 1024, isDurable: true, mayHaveRemains: true }],
     ['ACTIVE', { intactPosition: 2 ** 28 }, { rewritePosition: undefined, isDurable: false }],
     [
@@ -224,20 +224,20 @@ describe('the tables of a repair', () => {
     ],
     ['STOPPED', { ...stopped, ...afterPowerLoss, intactPosition: 8192 }, { stopPosition: 4096, mayHaveRemains: true }],
     ['STOPPED', { ...stopped, intactPosition: 4096 }, { stopPosition: 4096, mayHaveRemains: false }],
-  ])('end a recording without protection by the row %s: case %#', (row, facts, plan) => {
-    expect(planPlainRepair({ ...PLAIN, ...facts })).toMatchObject({ row, ...plan });
+  ])('end a recording without protection by the row %s: case %#', (row, info, plan) => {
+    expect(planPlainRepair({ ...PLAIN, ...info })).toMatchObject({ row, ...plan });
   });
 
-  it.each<[string, Partial<ProtectedFacts>, number]>([
+  it.each<[string, Partial<ProtectedInfo>, number]>([
     ['ACTIVE', {}, 2048],
     ['TAIL_LOST', { ...stopped, mayLackBlocks: true }, 2048],
     ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
-  ])('end a protected recording by the row %s, without damage', (row, facts, stopPosition) => {
-    expect(planProtectedRepair({ ...PROTECTED, ...facts })).toEqual({ row, stopPosition, damageRows: [] });
+  ])('end a protected recording by the row %s, without damage', (row, info, stopPosition) => {
+    expect(planProtectedRepair({ ...PROTECTED, ...info })).toEqual({ row, stopPosition, damageRows: [] });
   });
 
   const flawed = { lastConfirmed: range(512, 'flaw'), isTailTorn: false };
-  it.each<[string, Partial<ProtectedFacts>, position: number, end: string, stopPosition: number]>([
+  it.each<[string, Partial<ProtectedInfo>, position: number, end: string, stopPosition: number]>([
     ['FILES_OUTDATED', { laterFramePosition: 2048 }, 2048, 'unknown', 2048],
     ['CONFIRMED_DAMAGED', flawed, 512, 'damaged', 2048],
     ['CONFIRMED_DAMAGED', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],
@@ -248,8 +248,8 @@ describe('the tables of a repair', () => {
     ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: false } }, 0, 'intact', 2048],
     ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'damaged', 2048],
-  ])('note damage by the row %s: case %#', (row, facts, position, end, stopPosition) => {
-    const plan = planProtectedRepair({ ...PROTECTED, ...facts });
+  ])('note damage by the row %s: case %#', (row, info, position, end, stopPosition) => {
+    const plan = planProtectedRepair({ ...PROTECTED, ...info });
     expect(plan).toMatchObject({ damageRows: [row], damage: { position, end }, stopPosition });
   });
 

@@ -9,7 +9,7 @@
  *
  * A protected recording is never cut before what it has confirmed. Its damage is noted instead.
  *
- * For each recording, recording-end.ts gathers the facts, the tables in plan-repair.ts decide, and this file applies
+ * For each recording, recording-end.ts gathers the details, the tables in plan-repair.ts decide, and this file applies
  * the plan.
  *
  * @source aeron-archive/Catalog
@@ -132,9 +132,9 @@ class Recovery {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
     const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
-    const facts = inspectPlain(this.#store, known, this.#checksum);
-    const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(facts);
-    this.#checkCut(descriptor, { position: facts.intactPosition, damage: facts.flaw });
+    const info = inspectPlain(this.#store, known, this.#checksum);
+    const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(info);
+    this.#checkCut(descriptor, { position: info.intactPosition, damage: info.flaw });
     if (rewritePosition !== undefined) {
       this.#store.rewrite(descriptor, rewritePosition, stopPosition);
     }
@@ -146,7 +146,7 @@ class Recovery {
     if (isDurable) {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
-    const loss = facts.flaw ?? (hadRemains ? 'data after the stop position' : undefined);
+    const loss = info.flaw ?? (hadRemains ? 'data after the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
   }
@@ -157,7 +157,7 @@ class Recovery {
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
     const found = this.#dependencies.commitFiles?.get(recordingId);
     const current = { ...record, durablePosition };
-    const facts = inspectProtected(this.#store, current, {
+    const details = inspectProtected(this.#store, current, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
@@ -165,7 +165,7 @@ class Recovery {
       commitFileGeneration: found?.record?.generation ?? 0,
       overruled: found?.overruled,
     });
-    const plan = planProtectedRepair(facts);
+    const plan = planProtectedRepair(details);
     const { stopPosition, damage } = plan;
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
     // `damage` names only the first flaw. The unsynced tail may have another one, such as a missing file.
@@ -203,9 +203,9 @@ class Recovery {
   /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
   #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
     if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
-      const facts = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
+      const details = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
-      throw new ArchiveError('GENERIC', `recording is damaged: ${facts}. ${advice}`);
+      throw new ArchiveError('GENERIC', `recording is damaged: ${details}. ${advice}`);
     }
   }
 

@@ -95,8 +95,8 @@ function* framesOf(
           return;
         }
         const problem = isRead ? 'its checksum is wrong' : (frame.problem ?? 'it is missing, or was deleted meanwhile');
-        const facts = `directory=${directory} recordingId=${recordingId} position=${frame.position}`;
-        throw new AeronError('FILE_ACCESS', `a frame can't be read, because ${problem}: ${facts}`);
+        const details = `directory=${directory} recordingId=${recordingId} position=${frame.position}`;
+        throw new AeronError('FILE_ACCESS', `a frame can't be read, because ${problem}: ${details}`);
       }
       if (position <= to) {
         yield frame;

@@ -5,7 +5,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { SECTOR_LENGTH } from './commit-file.ts';
-import type { FrameFacts } from './frame-cursor.ts';
+import type { FrameInfo } from './frame-cursor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
@@ -32,7 +32,7 @@ type Flaw = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
 /** Verifies the frames that begin from `from` on and before `to`. @throws Error of the file system. */
 export function verifyFrames(
   store: SegmentStore,
-  recording: FrameFacts,
+  recording: FrameInfo,
   spans: readonly EpochSpan[],
   from: number,
   to: number,
@@ -63,7 +63,7 @@ export function isShortage(error: unknown): boolean {
 }
 
 /** The nearest position at or before this one where a frame is sure to begin. */
-export function termStartOf({ startPosition, termBufferLength }: FrameFacts, position: number): number {
+export function termStartOf({ startPosition, termBufferLength }: FrameInfo, position: number): number {
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 

@@ -23,7 +23,7 @@ export type StageOptions = Partial<
   RecorderDependencies['config'] & ReplayerDependencies['config'] & { fileSyncLevel: number }
 >;
 
-/** The catalog's facts about a recording. */
+/** The catalog's details about a recording. */
 export type TestRecording = Pick<
   RecordingDescriptor,
   'recordingId' | 'startPosition' | 'segmentFileLength' | 'termBufferLength' | 'initialTermId' | 'streamId'

@@ -5,7 +5,7 @@
  * @source aeron-archive/ArchiveTool
  */
 import { RecordingState } from '@aeron/codecs/archive';
-import { AeronError, bytesOf, type CommandFacts } from '@aeron/core/internal';
+import { AeronError, bytesOf, type CommandInfo } from '@aeron/core/internal';
 import { CHECKSUM_ALIASES, type ChecksumName } from '../checksum/checksum.ts';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
@@ -27,7 +27,7 @@ export interface ArchiveToolOptions extends RetentionLimits {
   readonly isDryRun: boolean;
 }
 
-interface CommandRow extends CommandFacts {
+interface CommandRow extends CommandInfo {
   /** @returns false, or a promise of it, if errors were found. */
   readonly run: (call: ArchiveToolCall, args: readonly string[], options: ArchiveToolOptions) => unknown;
 }

@@ -16,8 +16,8 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
 
-/** The catalog's facts about an entry, apart from the recording. */
-export interface EntryFacts {
+/** The catalog's details about an entry, apart from the recording. */
+export interface EntryInfo {
   /** Bytes of the description with its padding. */
   readonly length: number;
   /** The checksum as it is stored. */
@@ -31,7 +31,7 @@ export interface CatalogView {
   /** The recordings in all states, sorted by id. */
   readonly recordings: readonly RecordingDescriptor[];
   /** Keyed by recording id. */
-  readonly entries: ReadonlyMap<number, EntryFacts>;
+  readonly entries: ReadonlyMap<number, EntryInfo>;
   readonly problems: readonly CatalogProblem[];
 }
 

@@ -33,7 +33,7 @@ export function descriptorText(recording: RecordingDescriptor): string {
   return sbeText(DESCRIPTOR, fields);
 }
 
-export function descriptorFacts(recording: RecordingDescriptor): object {
+export function descriptorInfo(recording: RecordingDescriptor): object {
   return { ...recording, state: stateName(recording.state) };
 }
 
@@ -57,7 +57,7 @@ export function describe(call: ArchiveToolCall): void {
   const { recordings } = readCatalog(call);
   const valid = recordings.filter(({ state }) => state === RecordingState.VALID);
   for (const recording of valid) {
-    call.print(descriptorText(recording), descriptorFacts(recording));
+    call.print(descriptorText(recording), descriptorInfo(recording));
   }
   printAbandoned(call, valid);
 }
@@ -67,7 +67,7 @@ export function describeAll(call: ArchiveToolCall): void {
   printArchive(call);
   const { recordings, problems } = readCatalog(call);
   for (const recording of recordings) {
-    call.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorFacts(recording));
+    call.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorInfo(recording));
   }
   for (const { recordingId, offset, reason } of problems) {
     call.print(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
@@ -78,7 +78,7 @@ export function describeAll(call: ArchiveToolCall): void {
 /** `describe <id>`: one recording of any state. */
 export function describeRecording(call: ArchiveToolCall, recordingId: number): void {
   const recording = findRecording(readCatalog(call).recordings, recordingId);
-  call.print(descriptorText(recording), descriptorFacts(recording));
+  call.print(descriptorText(recording), descriptorInfo(recording));
   printAbandoned(call, [recording]);
 }
 

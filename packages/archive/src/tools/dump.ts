@@ -11,8 +11,8 @@ import {
 import { AeronError, hexDump } from '@aeron/core/internal';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { type EntryFacts, readCatalog } from './catalog-view.ts';
-import { descriptorFacts, descriptorText, printArchive, stateName } from './describe.ts';
+import { type EntryInfo, readCatalog } from './catalog-view.ts';
+import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 /** The largest int64, as the reference prints it. */
@@ -31,7 +31,7 @@ export async function dump(call: ArchiveToolCall, limit?: number): Promise<void>
   call.print(`\nDumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`, { limit: limit ?? null });
   const { recordings, entries } = readCatalog(call);
   for (const recording of recordings) {
-    printHeading(call, recording, entries.get(recording.recordingId) as EntryFacts);
+    printHeading(call, recording, entries.get(recording.recordingId) as EntryInfo);
     await dumpRecording(call, recording, frameLimit);
   }
 }
@@ -70,7 +70,7 @@ function streamLengthOf({ startPosition, stopPosition }: RecordingDescriptor): n
   return stopPosition === NULL_POSITION ? NULL_POSITION : stopPosition - startPosition;
 }
 
-function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, entry: EntryFacts): void {
+function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, entry: EntryInfo): void {
   const state = stateName(recording.state);
   const ids = `sbeTemplateId=21|sbeSchemaId=${ARCHIVE_SCHEMA.id}|sbeSchemaVersion=${ARCHIVE_SCHEMA.version}|sbeBlockLength=32`;
   const lines = [
@@ -83,16 +83,16 @@ function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, ent
     `[RecordingDescriptorHeader](${ids}):length=${entry.length}|state=${state}|checksum=${entry.checksum}|reserved=0`,
     descriptorText(recording),
   ];
-  call.print(lines.join('\n'), descriptorFacts(recording));
+  call.print(lines.join('\n'), descriptorInfo(recording));
 }
 
 function printFrame({ print }: ArchiveToolCall, recordingId: number, frame: FrameCursor, termOffset: number): void {
   const { buffer, offset, frameLength, isPadding, position } = frame;
   const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
   const head = `\nFrame at position [${position}] data at offset [${termOffset + DATA_HEADER_BLOCK_LENGTH}] with length = ${length}\n`;
-  const facts = { recordingId, position, length, isPadding };
+  const info = { recordingId, position, length, isPadding };
   if (isPadding || frame.isWritten === false) {
-    print(`${head}${isPadding ? 'PADDING FRAME' : 'The data is missing.'}`, { ...facts, base64: null });
+    print(`${head}${isPadding ? 'PADDING FRAME' : 'The data is missing.'}`, { ...info, base64: null });
     return;
   }
   const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET);
@@ -102,7 +102,7 @@ function printFrame({ print }: ArchiveToolCall, recordingId: number, frame: Fram
     isBegin && isEnd ? '' : `Fragmented frame. ${isBegin ? 'BEGIN_FRAGMENT' : ''}${isEnd ? 'END_FRAGMENT' : ''}\n`;
   const data = buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length);
   print(`${head}${fragment}${hexDump(data)}`, {
-    ...facts,
+    ...info,
     isBegin,
     isEnd,
     base64: Buffer.from(data).toString('base64'),

@@ -20,8 +20,8 @@ export interface ArchiveToolCall {
   readonly ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
   readonly directory: string;
-  /** Takes each result: as a text for people, and as facts for programs unless it is a mere remark. */
-  readonly print: (text: string, facts?: object) => void;
+  /** Takes each result: as a text for people, and as details for programs unless it is a mere remark. */
+  readonly print: (text: string, info?: object) => void;
   /** Asks before something is lost for good. */
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */

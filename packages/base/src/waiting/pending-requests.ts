@@ -48,8 +48,8 @@ export interface RequestLimits {
 
 export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
   const problem = 'the cluster has another history, because it was restored or founded anew';
-  const facts = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
-  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${facts}. It may lack what it has confirmed before`);
+  const details = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
+  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${details}. It may lack what it has confirmed before`);
 }
 
 interface RequestPort<Outgoing, Incoming> {

@@ -26,13 +26,13 @@ describe('the directory of a driver', () => {
     await expect(directory.isDriverActive({ driverTimeoutMs: 1000 })).resolves.toBe(false);
     directory.delete();
     await expect(directory.isDriverActive()).resolves.toBe(false);
-    expect(() => directory.driverFacts()).toThrow(expect.objectContaining({ code: 'CNC_NOT_READY' }));
+    expect(() => directory.driverInfo()).toThrow(expect.objectContaining({ code: 'CNC_NOT_READY' }));
   });
 
   it('shows properties, ids and counters without a client', () => {
     const driver = FakeDriver.started();
     const directory = open(driver);
-    expect(directory.driverFacts()).toEqual({
+    expect(directory.driverInfo()).toEqual({
       pid: 1,
       startTimestampMs: 0,
       clientLivenessTimeoutNs: 10e9,

@@ -46,7 +46,7 @@ export interface DriverActivityOptions {
 }
 
 /** Properties of a driver, from its CnC file. */
-export interface DriverFacts {
+export interface DriverInfo {
   readonly pid: number;
   /** Epoch ms. */
   readonly startTimestampMs: number;
@@ -110,7 +110,7 @@ export class DriverDirectory {
    *
    * @throws AeronError CNC_NOT_READY when there is no CnC file; CNC_VERSION; CNC_CORRUPT.
    */
-  driverFacts(): DriverFacts {
+  driverInfo(): DriverInfo {
     return this.#withCnc((cnc) => ({
       pid: cnc.pid,
       startTimestampMs: cnc.startTimestampMs,
@@ -123,23 +123,23 @@ export class DriverDirectory {
   /**
    * Time since the driver's last heartbeat. Infinity after the driver has shut down.
    *
-   * @throws AeronError as `driverFacts`.
+   * @throws AeronError as `driverInfo`.
    */
   get driverHeartbeatAgeMs(): number {
-    return heartbeatAgeMs(this.driverFacts().heartbeatTimestampMs, this.#platform.clock.epochMs());
+    return heartbeatAgeMs(this.driverInfo().heartbeatTimestampMs, this.#platform.clock.epochMs());
   }
 
-  /** @returns an id that is unique among all clients of the driver. @throws AeronError as `driverFacts`. */
+  /** @returns an id that is unique among all clients of the driver. @throws AeronError as `driverInfo`. */
   nextCorrelationId(): number {
     return this.#withCnc((cnc) => new ManyToOneRingBuffer(cnc.toDriver).nextCorrelationId());
   }
 
-  /** Reads the counters. The reader is valid only during the call of `read`. @throws AeronError as `driverFacts`. */
+  /** Reads the counters. The reader is valid only during the call of `read`. @throws AeronError as `driverInfo`. */
   readCounters<T>(read: (counters: CountersReader) => T): T {
     return this.#withCnc((cnc) => read(new CountersReader(cnc.countersMetadata, cnc.countersValues)));
   }
 
-  /** The driver's error log as text. @throws AeronError as `driverFacts`. */
+  /** The driver's error log as text. @throws AeronError as `driverInfo`. */
   errorLog(): ErrorLogReport {
     return this.#withCnc((cnc) => formatErrorLog(cnc.errorLog));
   }
@@ -148,7 +148,7 @@ export class DriverDirectory {
    * Saves the driver's error log to a file next to the directory.
    *
    * @returns the path of the file; undefined when the log is empty.
-   * @throws AeronError as `driverFacts`.
+   * @throws AeronError as `driverInfo`.
    */
   saveErrorLog(): string | undefined {
     const { distinctErrorCount, text } = this.errorLog();

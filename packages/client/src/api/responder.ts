@@ -135,9 +135,9 @@ export class Responder {
     this.#isDraining = true;
     await deliveries.until(isAnswered);
     if (!isAnswered()) {
-      const facts = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
+      const details = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
       callbacks.reportError(
-        new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${facts}`),
+        new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${details}`),
       );
     }
     const publications = [...this.#publications.values()];

@@ -20,7 +20,7 @@ interface RefusedCommand {
   readonly channel: string;
 }
 
-type Facts<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
+type Info<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
 
 export class ClientDiagnostics {
   readonly #channels: Readonly<Record<ClientChannelName, DiagnosticChannel>>;
@@ -62,13 +62,13 @@ export class ClientDiagnostics {
   }
 
   onSubscription(event: 'add' | 'remove', subscription: Subscription): void {
-    this.#tell(`aeron:subscription:${event}`, () => subscriptionFacts(subscription));
+    this.#tell(`aeron:subscription:${event}`, () => subscriptionInfo(subscription));
   }
 
   onImage(event: 'available' | 'unavailable', subscription: Subscription, image: Image): void {
     this.#tell(`aeron:image:${event}`, () => {
       const { sessionId, sourceIdentity, position } = image;
-      return { image, sessionId, sourceIdentity, position, ...subscriptionFacts(subscription) };
+      return { image, sessionId, sourceIdentity, position, ...subscriptionInfo(subscription) };
     });
   }
 
@@ -83,16 +83,16 @@ export class ClientDiagnostics {
     this.#tell(`aeron:counter:${event}`, () => ({ counterId, registrationId }));
   }
 
-  #tell<Name extends ClientChannelName>(name: Name, factsOf: () => Facts<Name>): void {
+  #tell<Name extends ClientChannelName>(name: Name, infoOf: () => Info<Name>): void {
     const channel = this.#channels[name];
     if (channel.hasSubscribers) {
-      const message = { ...this.#identity, ...factsOf() };
+      const message = { ...this.#identity, ...infoOf() };
       this.#later(() => channel.publish(message));
     }
   }
 }
 
-function subscriptionFacts(subscription: Subscription): Facts<'aeron:subscription:add'> {
+function subscriptionInfo(subscription: Subscription): Info<'aeron:subscription:add'> {
   const { channel, streamId, registrationId } = subscription;
   return { subscription, channel, streamId, registrationId };
 }

@@ -128,8 +128,8 @@ function finalError(reason: AeronError, config: ClientConfig): AeronError {
   if (reason.code === 'CNC_CORRUPT') {
     return reason;
   }
-  const facts = `aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
-  return new DriverTimeoutError(`no media driver: ${facts}: ${reason.message}: ${adviceFor(reason, config)}`, {
+  const details = `aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
+  return new DriverTimeoutError(`no media driver: ${details}: ${reason.message}: ${adviceFor(reason, config)}`, {
     cause: reason,
   });
 }

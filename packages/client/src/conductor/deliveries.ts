@@ -138,8 +138,8 @@ export class Deliveries {
       if (state !== 'delivered') {
         this.#included.delete(publication);
         new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
-        const facts = this.#isDriverGone() ? 'driver=gone' : `closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
-        callbacks.reportError(notDelivered(publication, position, state, facts));
+        const details = this.#isDriverGone() ? 'driver=gone' : `closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
+        callbacks.reportError(notDelivered(publication, position, state, details));
       }
       logs.release(
         originalRegistrationId,
@@ -203,13 +203,13 @@ function streamOf({ channel, streamId }: Publication): string {
   return `channel=${channel} streamId=${streamId}`;
 }
 
-function notDelivered(publication: Publication, position: number, state: DeliveryState, facts: string): AeronError {
+function notDelivered(publication: Publication, position: number, state: DeliveryState, details: string): AeronError {
   const advice =
     state === 'abandoned'
       ? 'A receiver has fallen silent or has failed'
       : 'A subscriber is too slow, or a receiver can not be reached. Call flush with a longer timeout before closing';
   return new AeronError(
     'NOT_DELIVERED',
-    `the last messages were not confirmed: ${streamOf(publication)} position=${position} ${facts}. ${advice}`,
+    `the last messages were not confirmed: ${streamOf(publication)} position=${position} ${details}. ${advice}`,
   );
 }

@@ -263,6 +263,6 @@ function isTemporaryRefusal(error: unknown): boolean {
 }
 
 function noResponse({ name, correlationId, channel }: PendingCommand): Error {
-  const facts = `command=${name} correlationId=${correlationId}${channel === '' ? '' : ` channel=${channel}`}`;
-  return new DriverTimeoutError(`no response from MediaDriver within the timeout: ${facts}`, { category: 'ERROR' });
+  const details = `command=${name} correlationId=${correlationId}${channel === '' ? '' : ` channel=${channel}`}`;
+  return new DriverTimeoutError(`no response from MediaDriver within the timeout: ${details}`, { category: 'ERROR' });
 }

@@ -77,8 +77,8 @@ export class LogBuffersRegistry {
       const code: AeronErrorCode = isAeronError(error) ? error.code : 'MAPPING';
       const client = `clientId=${this.#clientId} clientName=${settings.clientName}`;
       const reason = error instanceof Error ? error.message : String(error);
-      const facts = `${client} registrationId=${id} channel=${channel} path=${path}`;
-      throw new AeronError(code, `failed to map log buffer: ${facts}: ${reason}`, { cause: error });
+      const details = `${client} registrationId=${id} channel=${channel} path=${path}`;
+      throw new AeronError(code, `failed to map log buffer: ${details}: ${reason}`, { cause: error });
     }
   }
 }

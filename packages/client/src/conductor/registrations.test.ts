@@ -494,10 +494,10 @@ describe('an invalid argument', () => {
       ['registrationId=18446744073709551616', async () => aeron.asyncRemoveSubscription(2n ** 64n)],
       ['correlationId=0.5', async () => aeron.isCommandActive(0.5)],
     ];
-    for (const [facts, call] of refusals) {
+    for (const [info, call] of refusals) {
       await expect(call()).rejects.toMatchObject({
         code: 'INVALID_ARGUMENT',
-        message: expect.stringContaining(facts),
+        message: expect.stringContaining(info),
       });
     }
     expect(driver.readCommands()).toEqual([]);

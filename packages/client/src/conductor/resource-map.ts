@@ -30,8 +30,8 @@ export class ResourceMap {
     if (resource === undefined || resource instanceof resourceClass) {
       return resource;
     }
-    const facts = `registrationId=${registrationId} found=${resource.constructor.name}`;
-    throw new AeronError('INVALID_ARGUMENT', `registration id is not a ${resourceClass.name}: ${facts}`);
+    const details = `registrationId=${registrationId} found=${resource.constructor.name}`;
+    throw new AeronError('INVALID_ARGUMENT', `registration id is not a ${resourceClass.name}: ${details}`);
   }
 
   /** @returns false if the id did not belong to this resource. */

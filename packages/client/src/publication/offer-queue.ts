@@ -240,8 +240,8 @@ export class OfferQueue {
   }
 
   #timeout(result: number): AeronError {
-    const facts = `lastResult=${errorString(result)} ${this.#stream}`;
-    return new AeronError('TIMEOUT', `offer timed out: ${facts}: ${offerAdvice(result)}`);
+    const details = `lastResult=${errorString(result)} ${this.#stream}`;
+    return new AeronError('TIMEOUT', `offer timed out: ${details}: ${offerAdvice(result)}`);
   }
 
   #finalError(result: number): AeronError {

@@ -232,8 +232,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     const { images } = this.#subscription;
     const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
     if (lost !== undefined) {
-      const facts = `sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
-      throw new AeronError('IMAGE_LOST', `a publisher was lost before the end of its stream: ${facts}`);
+      const details = `sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
+      throw new AeronError('IMAGE_LOST', `a publisher was lost before the end of its stream: ${details}`);
     }
     this.#lastImages = images.length > 0 ? images : this.#lastImages;
     return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);

@@ -112,13 +112,13 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
 function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
   const { config, notice, platform, properties } = plan;
   const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
-  const facts = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
+  const info = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
   refuseNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
-  platform.files.createDirectories(facts.markDirectory);
-  const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });
+  platform.files.createDirectories(info.markDirectory);
+  const options = clusterMarkFileOptions({ ...info, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });
   return startWithMarkFile(platform, options, async (markFile) => {
-    linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
+    linkClusterMarkFile(platform.files, info, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const { onError } = errors;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });

@@ -37,17 +37,17 @@ export function* resumePosition(
   const own = yield* describe(copy);
   const { startPosition } = yield* describe(source);
   const sourceEnd = yield* recordedPosition(source.archive, source.recordingId);
-  const facts = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
+  const details = `backupPosition=${end} sourceStartPosition=${startPosition} sourcePosition=${sourceEnd}`;
   if (startPosition > end) {
     throw new AeronError(
       'LOG_GAP',
-      `the member has purged a part of the log that the backup needs: ${facts}; ${ADVICE}`,
+      `the member has purged a part of the log that the backup needs: ${details}; ${ADVICE}`,
     );
   }
   if (sourceEnd < end) {
     throw new AeronError(
       'CLUSTER',
-      `the member has a shorter log than the backup: ${facts}; if the cluster was restored or seeded, ${ADVICE}`,
+      `the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
     );
   }
   // A frame begins at the start of each term buffer.
@@ -58,7 +58,7 @@ export function* resumePosition(
     (yield* hash(dependencies, copy, 'aeron:ipc', range)) !==
       (yield* hash(dependencies, source, config.catchupChannel, range))
   ) {
-    throw new AeronError('CLUSTER', `the logs of the member and the backup differ: ${facts}; ${ADVICE}`);
+    throw new AeronError('CLUSTER', `the logs of the member and the backup differ: ${details}; ${ADVICE}`);
   }
   return end;
 }

@@ -96,15 +96,15 @@ export class AdminRequests {
       return undefined;
     };
     const { action, target } = request;
-    const facts = `action=${action === 'find' ? 'remove' : action}${target && ` member=${target}`}`;
+    const details = `action=${action === 'find' ? 'remove' : action}${target && ` member=${target}`}`;
     const outcome = (): string =>
       isSent && action !== 'find' ? 'the change may still happen' : 'the members are unchanged';
-    const what = (): string => `the members (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${facts}`;
+    const what = (): string => `the members (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${details}`;
     const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });
     if (code !== 'OK') {
       const advice =
         code === 'ERROR' ? '' : '. Use the key of a member, cluster-tool, or an authorisation service that allows it';
-      throw new AeronError('CLUSTER', `the cluster refuses to change its members: ${facts}: ${message}${advice}`);
+      throw new AeronError('CLUSTER', `the cluster refuses to change its members: ${details}: ${message}${advice}`);
     }
     return JSON.parse(Buffer.from(payload).toString());
   }

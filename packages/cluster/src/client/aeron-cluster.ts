@@ -538,8 +538,8 @@ export class AeronCluster {
 
   #end(reason: string): void {
     if (!this.isClosed) {
-      const facts = `clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
-      this.#closeReason = new AeronError('CLUSTER_SESSION_LOST', `the session has ended: ${reason}: ${facts}`);
+      const details = `clusterSessionId=${this.clusterSessionId} leaderMemberId=${this.#leaderMemberId}`;
+      this.#closeReason = new AeronError('CLUSTER_SESSION_LOST', `the session has ended: ${reason}: ${details}`);
       this.#release();
     }
   }

@@ -299,10 +299,10 @@ export class AsyncConnect {
       return;
     }
     const { settings, channels } = this.#config;
-    const facts =
+    const details =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
       `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${egressAdvice(channels)}${this.#known.strangersText}`;
-    const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
+    const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${details}`);
     if (this.onTimeout === undefined) {
       throw error;
     }

@@ -32,9 +32,9 @@ import {
   type ClusterClientEvents,
   ClusterLink,
   type ClusterLinkListener,
-  type ClusterSessionFacts,
+  type ClusterSessionInfo,
   type SessionLossCause,
-  sessionFacts,
+  sessionInfo,
 } from './cluster-link.ts';
 import type { ConnectTurn } from './connect-turns.ts';
 import { ConnectionStatus } from './connection-status.ts';
@@ -139,9 +139,9 @@ export class ClientPoller {
     return this.#isClosed;
   }
 
-  get session(): ClusterSessionFacts | undefined {
+  get session(): ClusterSessionInfo | undefined {
     const session = this.link.session;
-    return session && sessionFacts(session);
+    return session && sessionInfo(session);
   }
 
   /** Polls soon, because the application now waits for something else. */
@@ -150,7 +150,7 @@ export class ClientPoller {
   }
 
   /** Waits for the first session. It ignores timeouts of attempts until `isOverdue`, and throws any other error. */
-  untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionFacts> {
+  untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
     return this.#until(
       () => 'a session with the cluster',
       () => {

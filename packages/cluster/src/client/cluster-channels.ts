@@ -58,8 +58,8 @@ function replyEndpointsOf(settings: ClusterClientSettings, endpoints?: IngressEn
   const pairs = Array.from(parseEndpoints(settings.replyEndpoints ?? ''), ([memberId, reply]) => {
     const ingress = endpoints?.get(memberId);
     if (ingress === undefined) {
-      const facts = `memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
-      throw new ConfigurationError(`replyEndpoints has a member that ingressEndpoints lacks: ${facts}`);
+      const details = `memberId=${memberId} ingressEndpoints=${settings.ingressEndpoints}`;
+      throw new ConfigurationError(`replyEndpoints has a member that ingressEndpoints lacks: ${details}`);
     }
     return [ingress, reply] as const;
   });

@@ -28,7 +28,7 @@ import {
   type ClusterWaitOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
-import type { ClusterClientEvents, ClusterSessionFacts } from './cluster-link.ts';
+import type { ClusterClientEvents, ClusterSessionInfo } from './cluster-link.ts';
 import { connectTurnsOf } from './connect-turns.ts';
 import type { ClusterMessage } from './egress-stream.ts';
 
@@ -98,7 +98,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /** The session; undefined while there is none. */
-  get session(): ClusterSessionFacts | undefined {
+  get session(): ClusterSessionInfo | undefined {
     return this.#poller.session;
   }
 

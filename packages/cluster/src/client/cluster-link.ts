@@ -22,17 +22,17 @@ const LONGEST_BACK_OFF_NS = 10e9;
 const POLLS_PER_TURN = 16;
 
 /** A session with the leader of a cluster. */
-export interface ClusterSessionFacts {
+export interface ClusterSessionInfo {
   readonly clusterSessionId: number;
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
 }
 
-export function sessionFacts({
+export function sessionInfo({
   clusterSessionId,
   leadershipTermId,
   leaderMemberId,
-}: ClusterSessionFacts): ClusterSessionFacts {
+}: ClusterSessionInfo): ClusterSessionInfo {
   return { clusterSessionId, leadershipTermId, leaderMemberId };
 }
 
@@ -40,13 +40,13 @@ export function sessionFacts({
 export interface ClusterClientEvents {
   message: [message: ClusterMessage];
   /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
-  leaderChanged: [session: ClusterSessionFacts];
+  leaderChanged: [session: ClusterSessionInfo];
   /**
    * The session has ended. The cluster may have handled the last messages or not. The client tries to open another one.
    */
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
-  sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
+  sessionRestored: [session: ClusterSessionInfo, cause: SessionLossCause];
   /**
    * The new session is with a cluster that was restored or founded anew, so confirmed messages may be missing. All
    * waiting calls fail with this error. Without a listener, the error handler gets it.

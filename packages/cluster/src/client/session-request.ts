@@ -7,7 +7,7 @@ import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { asReader, type SessionName, withHistoryId, withReplacedSession } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 
-export interface ConnectFacts {
+export interface ConnectInfo {
   readonly correlationId: number | bigint;
   readonly responseChannel: string;
   /** The last session of this client, which the cluster may end at once. */
@@ -17,7 +17,7 @@ export interface ConnectFacts {
 }
 
 /** The ids that tie a response to its challenge. */
-export interface ChallengeFacts {
+export interface ChallengeInfo {
   readonly clusterSessionId: number;
   readonly encodedCredentials: Uint8Array;
 }
@@ -26,12 +26,12 @@ export interface ChallengeFacts {
 export function offerConnectRequest(
   publication: Publication,
   config: ClusterClientConfig,
-  { correlationId, responseChannel, replaced, historyId }: ConnectFacts,
+  { correlationId, responseChannel, replaced, historyId }: ConnectInfo,
 ): number {
   const { clientName, readsStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
-  const facts = withHistoryId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, historyId);
-  const info = readsStandby ? asReader(facts) : facts;
+  const description = withHistoryId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, historyId);
+  const info = readsStandby ? asReader(description) : description;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(
     responseChannel.length,
@@ -54,7 +54,7 @@ export function offerConnectRequest(
 export function offerChallengeResponse(
   publication: Publication,
   correlationId: number | bigint,
-  { clusterSessionId, encodedCredentials }: ChallengeFacts,
+  { clusterSessionId, encodedCredentials }: ChallengeInfo,
 ): number {
   const length = ChallengeResponseFlyweight.computeLength(encodedCredentials.length);
   const buffer = AtomicBuffer.allocate(length);

@@ -17,13 +17,13 @@ export const ENGINE: Engine = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, n
 
 /** @throws AgentTerminationError that says what to do, because other rules would rewrite history. */
 export function requireLevel({ build, oldestLevel, newestLevel }: Engine, engineLevel: number): void {
-  const facts = `engineLevel=${engineLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
+  const details = `engineLevel=${engineLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
   if (engineLevel > newestLevel) {
     const advice = 'Install the newer release again: a level that has begun cannot be rolled back';
-    throw new AgentTerminationError(`this release is too old for the engine level of the data: ${facts}. ${advice}`);
+    throw new AgentTerminationError(`this release is too old for the engine level of the data: ${details}. ${advice}`);
   }
   if (!(engineLevel >= oldestLevel)) {
     const advice = 'Upgrade one release at a time, and let the level rise after each';
-    throw new AgentTerminationError(`this release is too new for the engine level of the data: ${facts}. ${advice}`);
+    throw new AgentTerminationError(`this release is too new for the engine level of the data: ${details}. ${advice}`);
   }
 }

@@ -32,7 +32,7 @@ export type MemberPolicy = Readonly<Record<keyof typeof POLICY_ROWS, number>>;
 
 export const POLICY_NAMES = Object.keys(POLICY_ROWS) as readonly (keyof MemberPolicy)[];
 
-interface PolicyFacts {
+interface PolicyInfo {
   readonly hasAuthenticator: boolean;
   /** A built-in name, or anything else for custom code. */
   readonly authorisationName: string;
@@ -40,13 +40,13 @@ interface PolicyFacts {
   readonly peerMaxSessions: number | undefined;
 }
 
-export function policyOf(facts: PolicyFacts): MemberPolicy {
-  const builtIn = (AUTHORISATIONS as readonly string[]).indexOf(facts.authorisationName);
+export function policyOf(info: PolicyInfo): MemberPolicy {
+  const builtIn = (AUTHORISATIONS as readonly string[]).indexOf(info.authorisationName);
   return {
-    authenticator: AUTHENTICATORS.indexOf(facts.hasAuthenticator ? 'custom' : 'none'),
+    authenticator: AUTHENTICATORS.indexOf(info.hasAuthenticator ? 'custom' : 'none'),
     authorisation: builtIn < 0 ? AUTHORISATIONS.indexOf('custom') : builtIn,
-    maxSessions: facts.maxConcurrentSessions,
-    peerMaxSessions: facts.peerMaxSessions ?? 0,
+    maxSessions: info.maxConcurrentSessions,
+    peerMaxSessions: info.peerMaxSessions ?? 0,
   };
 }
 

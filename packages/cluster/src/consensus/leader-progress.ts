@@ -129,8 +129,8 @@ function lackOfVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member)
   if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;
   }
-  const facts = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
-  return `the member hears no leader and no majority of the voters: ${facts}`;
+  const details = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
+  return `the member hears no leader and no majority of the voters: ${details}`;
 }
 
 function stallReason(member: Member): string {

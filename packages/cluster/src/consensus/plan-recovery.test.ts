@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { termTimestamp } from './log-terms.ts';
-import { type DiskFacts, judgeDisk, planRecovery, type RecoveryEntry, type Verdict } from './plan-recovery.ts';
+import { type DiskInfo, judgeDisk, planRecovery, type RecoveryEntry, type Verdict } from './plan-recovery.ts';
 
 const LOG_RECORDING_ID = 1;
 const term = (leadershipTermId: number, termBaseLogPosition: number, logPosition = -1): RecoveryEntry => ({
@@ -76,7 +76,7 @@ describe('recovery', () => {
 describe('the verdict on a disk', () => {
   const stored = { leadershipTermId: 1, termBaseLogPosition: 500 };
   const later = { leadershipTermId: 2, termBaseLogPosition: 700 };
-  const whole: DiskFacts = {
+  const whole: DiskInfo = {
     entries: [term(0, 0, 500), term(1, 500)],
     commitPosition: 600,
     isImported: false,
@@ -87,8 +87,8 @@ describe('the verdict on a disk', () => {
   };
   const unread = { base: undefined, terms: [] };
   const reason = 'a reason';
-  /** For each row: facts that lead to it, and what the member then lacks. The type demands all rows. */
-  const cases: Record<Verdict['row'], readonly [Partial<DiskFacts>, string | undefined][]> = {
+  /** For each row: details that lead to it, and what the member then lacks. The type demands all rows. */
+  const cases: Record<Verdict['row'], readonly [Partial<DiskInfo>, string | undefined][]> = {
     LOG_FOREIGN: [[{ logOrigins: { stored: '5/1', found: '5/2' } }, 'LOST']],
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
     LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, repairCause: { kind: 'OUTDATED', reason } }, 'LOST']],
@@ -122,18 +122,18 @@ describe('the verdict on a disk', () => {
   };
 
   it.each(Object.entries(cases))('has the row %s', (row, examples) => {
-    for (const [facts, kind] of examples) {
-      const verdict = judgeDisk({ ...whole, ...facts });
+    for (const [info, kind] of examples) {
+      const verdict = judgeDisk({ ...whole, ...info });
       const isUnproven = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
       expect([verdict.row, verdict.repairCause?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
     }
   });
 
-  it.each<[string, Partial<DiskFacts>]>([
+  it.each<[string, Partial<DiskInfo>]>([
     ['base without a log', { log: undefined }],
     ['base beyond the log', { base: { logPosition: 5000, recordingIds: [5] } }],
     ['term without a base', { base: undefined }],
-  ])('asserts that there is no %s', (_, facts) => {
-    expect(() => judgeDisk({ ...whole, ...facts })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
+  ])('asserts that there is no %s', (_, info) => {
+    expect(() => judgeDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));
   });
 });

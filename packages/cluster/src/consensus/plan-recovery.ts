@@ -63,7 +63,7 @@ export interface RepairCause {
 }
 
 /** What a member has found on its disk. `inspectDisk` gathers it. */
-export interface DiskFacts {
+export interface DiskInfo {
   /** From the record. */
   readonly entries: readonly RecoveryEntry[];
   readonly commitPosition: number;
@@ -75,7 +75,7 @@ export interface DiskFacts {
   readonly log: LogExtent | undefined;
   /** What identifies the recording of the log, in the record and in the archive. Undefined unless both name it. */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
-  /** The newest intact starting point; undefined if there is none. The facts below are about the log after it. */
+  /** The newest intact starting point; undefined if there is none. The details below are about the log after it. */
   readonly base: RecoveryBase | undefined;
   /** The newer ones, and what is wrong with them. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
@@ -131,11 +131,11 @@ const ROWS = {
   // Older files of the archive have brought back entries that the member had cut off. See ADR 160.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
-    const facts = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
-    return stored && lacks('LOST', `the log does not begin the leadership term that recording.log names: ${facts}`);
+    const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
+    return stored && lacks('LOST', `the log does not begin the leadership term that recording.log names: ${details}`);
   },
-  TERM_DIFFERS: (facts) => {
-    const { stored, logged } = otherTerms(facts).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
+  TERM_DIFFERS: (info) => {
+    const { stored, logged } = otherTerms(info).find(({ mayBeUnstored }) => !mayBeUnstored) ?? {};
     const text = `position=${logged?.termBaseLogPosition} stored=${stored?.leadershipTermId} logged=${logged?.leadershipTermId}`;
     return stored && lacks('LOST', `recording.log and the log name different leadership terms: ${text}`);
   },
@@ -144,8 +144,8 @@ const ROWS = {
     return base === undefined && lacks('DAMAGED', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
   // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
-  TERM_UNSTORED: (facts) => {
-    const unstoredTerm = facts.repairCause?.kind === 'DAMAGED' ? undefined : otherTerms(facts).at(-1)?.logged;
+  TERM_UNSTORED: (info) => {
+    const unstoredTerm = info.repairCause?.kind === 'DAMAGED' ? undefined : otherTerms(info).at(-1)?.logged;
     return unstoredTerm && { isUnproven: true, unstoredTerm };
   },
   REQUESTED: ({ repairCause }) => repairCause && { repairCause },
@@ -155,19 +155,19 @@ const ROWS = {
     (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
     lacks('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
   WHOLE: () => ({}),
-} satisfies Record<string, (facts: DiskFacts) => Omit<Verdict, 'row'> | false | undefined>;
+} satisfies Record<string, (info: DiskInfo) => Omit<Verdict, 'row'> | false | undefined>;
 
 export const EMPTY_LOG: LogExtent = { startPosition: 0, stopPosition: 0 };
 
-export function judgeDisk(facts: DiskFacts): Verdict {
-  const { base, log, logDamage, terms } = facts;
+export function judgeDisk(info: DiskInfo): Verdict {
+  const { base, log, logDamage, terms } = info;
   assert(base !== undefined || (logDamage === undefined && terms.length === 0), 'a log is read only after a base');
   assert(
     base === undefined || (log !== undefined && isWithin(log, base.logPosition)),
     `the log must go on from its base: logPosition=${base?.logPosition}`,
   );
   for (const [row, judge] of Object.entries(ROWS)) {
-    const verdict = judge(facts);
+    const verdict = judge(info);
     if (verdict) {
       return { row, ...verdict } as Verdict;
     }
@@ -176,7 +176,7 @@ export function judgeDisk(facts: DiskFacts): Verdict {
 }
 
 /** Backups and members of the reference copy the log before they store its terms. They store no commit position. */
-function otherTerms({ commitPosition, terms }: DiskFacts) {
+function otherTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
     const distance = logged.leadershipTermId - stored.leadershipTermId;
     const mayBeUnstored = commitPosition === 0 && distance > 0 && distance <= MAX_UNSTORED_TERMS;

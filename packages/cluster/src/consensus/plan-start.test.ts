@@ -5,7 +5,7 @@ import {
   type HeardDisk,
   identify,
   planStart,
-  type StartFacts,
+  type StartInfo,
   type StartRecord,
   type StartRow,
   type StartSettings,
@@ -103,7 +103,7 @@ describe('what member 1 with the disk id 10 does', () => {
     return { configuration: { ...configuration, members } };
   };
 
-  it.each<[StartRow, Partial<StartFacts>, string]>([
+  it.each<[StartRow, Partial<StartInfo>, string]>([
     ['ALONE', { ...ALONE, historyId: 9, hasListened: false }, 'wait'],
     ['OWN_HISTORY', { ...ALONE, historyId: 9 }, 'goOn 9'],
     ['OWN_HISTORY', { historyId: 9, hasListened: false }, 'goOn 9'],
@@ -146,7 +146,7 @@ describe('what member 1 with the disk id 10 does', () => {
     ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
-  ])('%s: %j', (row, facts, expected) => {
+  ])('%s: %j', (row, info, expected) => {
     const plan = planStart({
       memberId: 1,
       configuration: founders('abc'),
@@ -160,7 +160,7 @@ describe('what member 1 with the disk id 10 does', () => {
       askingIds: [],
       hasReferenceMember: false,
       leadershipTermId: -1,
-      ...facts,
+      ...info,
     });
     const text = 'code' in plan ? plan.code : 'historyId' in plan ? `${plan.action} ${plan.historyId}` : plan.action;
     expect([plan.row, text]).toEqual([row, expected]);

@@ -166,7 +166,7 @@ export type HeardDisk = Pick<
   'candidateTermId' | 'diskId' | 'founders' | 'hasLostData' | 'historyId' | 'isFounding' | 'memberId' | 'sourceId'
 >;
 
-export interface StartFacts extends StartRecord, StoredMembership {
+export interface StartInfo extends StartRecord, StoredMembership {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
   readonly diskId: number;
@@ -198,65 +198,65 @@ export type StartPlan =
       readonly founderDiskIds?: readonly number[];
     };
 
-type Row = (facts: StartFacts) => StartPlan | false | undefined;
+type Row = (info: StartInfo) => StartPlan | false | undefined;
 
 const WAIT = { action: 'wait' } as const;
 
 const OWN_HISTORY_ROWS = {
   // Any other member needs the votes of others, and so hears them before it serves.
-  ALONE: (facts) => !facts.hasListened && isAlone(facts) && WAIT,
+  ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_HISTORY: ({ historyId = NO_HISTORY, lack }) =>
     historyId !== NO_HISTORY && { action: lack === undefined ? 'goOn' : 'repair', historyId },
 } satisfies Record<string, Row>;
 
 const NEW_HISTORY_ROWS = {
   STRANGER: ({ stranger }) => stranger !== undefined && refuse('CLUSTER_RUNS', `sender=${stranger}`),
-  OLD_HISTORY: (facts) => {
-    const ownIds = begunFromSource(facts).map(({ historyId }) => historyId);
-    return runsRefusal(facts.disks.find(({ historyId }) => historyId !== NO_HISTORY && !ownIds.includes(historyId)));
+  OLD_HISTORY: (info) => {
+    const ownIds = begunFromSource(info).map(({ historyId }) => historyId);
+    return runsRefusal(info.disks.find(({ historyId }) => historyId !== NO_HISTORY && !ownIds.includes(historyId)));
   },
   NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
   RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, lack }) =>
     hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', historyId: NO_HISTORY },
-  COUNTED: (facts) => {
-    const begun = begunFromSource(facts).find((disk) => counts(disk, facts.diskId));
+  COUNTED: (info) => {
+    const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
     const founderDiskIds = begun?.founders.map(({ diskId }) => diskId) ?? [];
-    return facts.lack === undefined && begun && { action: 'join', historyId: begun.historyId, founderDiskIds };
+    return info.lack === undefined && begun && { action: 'join', historyId: begun.historyId, founderDiskIds };
   },
   // An earlier disk of this member may have voted in that history, so it counts as one that has lost its disk.
-  LATE: (facts) => {
-    const { historyId } = begunFromSource(facts)[0] ?? {};
-    const runs = facts.disks.filter((disk) => disk.historyId === historyId).length >= quorumOf(facts);
-    return historyId !== undefined && runs && { action: facts.isRejoinEnabled ? 'repair' : 'join', historyId };
+  LATE: (info) => {
+    const { historyId } = begunFromSource(info)[0] ?? {};
+    const runs = info.disks.filter((disk) => disk.historyId === historyId).length >= quorumOf(info);
+    return historyId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', historyId };
   },
   // That history can't go on without these disks, so it comes from an earlier restore of the same backup.
-  EARLIER_RESTORE: (facts) => {
-    const [begun] = begunFromSource(facts);
-    const left = readyDiskIds(facts).filter((diskId) => begun !== undefined && !counts(begun, diskId));
-    return begun && ((left.length >= quorumOf(facts) && runsRefusal(begun)) || WAIT);
+  EARLIER_RESTORE: (info) => {
+    const [begun] = begunFromSource(info);
+    const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
+    return begun && ((left.length >= quorumOf(info) && runsRefusal(begun)) || WAIT);
   },
   // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must
   // copy.
-  MAJORITY: (facts) => {
-    const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = facts;
+  MAJORITY: (info) => {
+    const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
-    const founderDiskIds = readyDiskIds(facts);
+    const founderDiskIds = readyDiskIds(info);
     // A voter that has just asked for our disk, and is now silent, may be storing a history id. We must not choose a
     // second.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
-    const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(facts) : ids.length);
-    const begins = isVoter(facts) && facts.lack === undefined && isFirst && isEnough;
+    const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
+    const begins = isVoter(info) && info.lack === undefined && isFirst && isEnough;
     return begins ? { action: 'found', historyId: randomId, founderDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
 
 const NO_HISTORY_ROWS = {
   // The others may lack answered calls. Only a command may give those up, and it begins a new history.
-  MAJORITY_LOST: (facts) => hasLostMajority(facts) && WAIT,
-  OTHERS_HAVE_HISTORY: (facts) =>
-    facts.disks.some(({ historyId }) => historyId !== NO_HISTORY) && withHistory(facts, 'join', facts.diskId),
+  MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
+  OTHERS_HAVE_HISTORY: (info) =>
+    info.disks.some(({ historyId }) => historyId !== NO_HISTORY) && withHistory(info, 'join', info.diskId),
   LISTENING: ({ hasListened, historyId }) => historyId === undefined && !hasListened && WAIT,
   // One that the settings name may still answer. A member that has learnt a change from such a one waits for its
   // voters.
@@ -267,18 +267,18 @@ const NO_HISTORY_ROWS = {
     (hasWaited ? refuse('CLAIMED', `sender=${stranger}`) : WAIT),
   OTHERS_RESTORED: ({ disks }) => disks.some(({ sourceId }) => sourceId !== 0) && WAIT,
   // It asks the others for the history while it runs.
-  ASKS_LATER: (facts) =>
-    (facts.historyId === NO_HISTORY || (!facts.isRejoinEnabled && !isAlone(facts))) &&
-    facts.lack === undefined && { action: 'goOn', historyId: NO_HISTORY },
-  FIRST_START: (facts) => withHistory(facts, 'found', mayFound(facts) ? facts.diskId : 0),
+  ASKS_LATER: (info) =>
+    (info.historyId === NO_HISTORY || (!info.isRejoinEnabled && !isAlone(info))) &&
+    info.lack === undefined && { action: 'goOn', historyId: NO_HISTORY },
+  FIRST_START: (info) => withHistory(info, 'found', mayFound(info) ? info.diskId : 0),
 } satisfies Record<string, Row>;
 
 export type StartRow = keyof typeof OWN_HISTORY_ROWS | keyof typeof NEW_HISTORY_ROWS | keyof typeof NO_HISTORY_ROWS;
 
-export function planStart(facts: StartFacts): StartPlan & { readonly row: StartRow } {
-  const rows = awaitsHistory(facts) ? NEW_HISTORY_ROWS : { ...OWN_HISTORY_ROWS, ...NO_HISTORY_ROWS };
+export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow } {
+  const rows = awaitsHistory(info) ? NEW_HISTORY_ROWS : { ...OWN_HISTORY_ROWS, ...NO_HISTORY_ROWS };
   const decided = Object.entries<Row>(rows).flatMap(([row, decide]) => {
-    const plan = decide(facts);
+    const plan = decide(info);
     return plan ? { ...plan, row: row as StartRow } : [];
   });
   return decided[0] as (typeof decided)[number]; // the last row of each table always applies
@@ -295,11 +295,11 @@ export function mayFound(record: StartRecord): boolean {
  * A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has all
  * entries.
  */
-function hasLostMajority(facts: StartFacts): boolean {
-  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, leadershipTermId, memberId } = facts;
+function hasLostMajority(info: StartInfo): boolean {
+  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, leadershipTermId, memberId } = info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
   const keptIds = disks.map((disk) => disk.historyId).filter((id) => id !== NO_HISTORY);
-  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(facts)) {
+  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(info)) {
     return false;
   }
   // The founders store the id that they have computed at different times.
@@ -310,40 +310,40 @@ function hasLostMajority(facts: StartFacts): boolean {
   return !isFounder && lost.length + 1 >= quorumSize(memberCount);
 }
 
-function withHistory(facts: StartFacts, action: 'found' | 'join', diskId: number): StartPlan {
-  const memberCount = votersOf(facts.configuration, facts.memberId).otherIds.length + 1;
-  const historyId = chooseHistory({ diskId, historyId: facts.historyId }, memberCount, facts);
+function withHistory(info: StartInfo, action: 'found' | 'join', diskId: number): StartPlan {
+  const memberCount = votersOf(info.configuration, info.memberId).otherIds.length + 1;
+  const historyId = chooseHistory({ diskId, historyId: info.historyId }, memberCount, info);
   if (historyId === undefined) {
     return WAIT;
   }
-  if (action === 'found' && historyId !== NO_HISTORY && (facts.lack ?? 'EMPTY') === 'EMPTY') {
+  if (action === 'found' && historyId !== NO_HISTORY && (info.lack ?? 'EMPTY') === 'EMPTY') {
     return { action, historyId };
   }
-  return { action: facts.lack === undefined ? 'join' : 'repair', historyId };
+  return { action: info.lack === undefined ? 'join' : 'repair', historyId };
 }
 
-function isAlone({ configuration, memberId }: StartFacts): boolean {
+function isAlone({ configuration, memberId }: StartInfo): boolean {
   return votersOf(configuration, memberId).otherIds.length === 0;
 }
 
-function isVoter({ configuration, memberId }: StartFacts): boolean {
+function isVoter({ configuration, memberId }: StartInfo): boolean {
   return votersOf(configuration, memberId).includesSelf;
 }
 
-function quorumOf({ configuration, memberId }: StartFacts): number {
+function quorumOf({ configuration, memberId }: StartInfo): number {
   return votersOf(configuration, memberId).quorum;
 }
 
 /** The members that have begun a history from the same source as this one. */
-function begunFromSource({ disks, origin }: StartFacts): HeardDisk[] {
+function begunFromSource({ disks, origin }: StartInfo): HeardDisk[] {
   return disks.filter(({ historyId, sourceId }) => historyId !== NO_HISTORY && sourceId === origin?.sourceId);
 }
 
 /** The disks of the voters that are ready to begin a history from the same source as this member. */
-function readyDiskIds(facts: StartFacts): number[] {
-  const { diskId, disks, origin } = facts;
+function readyDiskIds(info: StartInfo): number[] {
+  const { diskId, disks, origin } = info;
   const ready = disks.filter((disk) => disk.isFounding && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
-  return [...(isVoter(facts) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
+  return [...(isVoter(info) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
 }
 
 function counts({ founders }: HeardDisk, diskId: number): boolean {

@@ -81,11 +81,11 @@ export interface Refusal {
   readonly action: 'refuse';
   readonly code: keyof typeof REFUSALS;
   /** Pairs of the form `name=value`. */
-  readonly facts: string;
+  readonly details: string;
 }
 
-export function refuse(code: Refusal['code'], facts: string): Refusal {
-  return { action: 'refuse', code, facts };
+export function refuse(code: Refusal['code'], details: string): Refusal {
+  return { action: 'refuse', code, details };
 }
 
 /** The sentence of a remedy, with its command where that needs only the cluster directory. */
@@ -94,10 +94,10 @@ export function remedyText(name: Remedy, path: string): string {
 }
 
 /** @param path of the cluster directory. */
-export function refusalError({ code, facts }: Refusal, path: string): ConfigurationError {
+export function refusalError({ code, details }: Refusal, path: string): ConfigurationError {
   const { problem, remedies } = REFUSALS[code];
-  const details = `${facts} path=${path} refusal=${code}`.trim();
+  const allDetails = `${details} path=${path} refusal=${code}`.trim();
   return new ConfigurationError(
-    [`${problem}: ${details}`, ...remedies.map((name) => remedyText(name, path))].join('. '),
+    [`${problem}: ${allDetails}`, ...remedies.map((name) => remedyText(name, path))].join('. '),
   );
 }

@@ -38,7 +38,7 @@ export type ClusterMarkFields = Omit<
   'version' | 'componentType' | 'activityTimestamp' | 'startTimestamp' | 'pid' | 'candidateTermId' | 'headerLength'
 >;
 
-export interface ClusterMarkFileFacts extends Pick<MarkFileOptions, 'notice' | 'signal'> {
+export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 'signal'> {
   readonly component: ClusterComponent;
   /** Set only for a CONTAINER. */
   readonly serviceId: number;
@@ -70,8 +70,8 @@ export function clusterMarkFileName(component: ClusterComponent, serviceId: numb
 }
 
 /** Returns the options for `claimMarkFile` and `startWithMarkFile`. */
-export function clusterMarkFileOptions(facts: ClusterMarkFileFacts): MarkFileOptions {
-  const { component, serviceId, markDirectory, errorBufferLength, filePageSize, notice, signal } = facts;
+export function clusterMarkFileOptions(info: ClusterMarkFileInfo): MarkFileOptions {
+  const { component, serviceId, markDirectory, errorBufferLength, filePageSize, notice, signal } = info;
   const name = clusterMarkFileName(component, serviceId, 'dat');
   return {
     notice,
@@ -81,7 +81,7 @@ export function clusterMarkFileOptions(facts: ClusterMarkFileFacts): MarkFileOpt
     layout: LAYOUT,
     length: Math.ceil((HEADER_LENGTH + errorBufferLength) / filePageSize) * filePageSize,
     writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
-    checkExisting: (buffer) => (facts.isOwn ? oldLayoutOf(buffer) : checkExisting(buffer, component)),
+    checkExisting: (buffer) => (info.isOwn ? oldLayoutOf(buffer) : checkExisting(buffer, component)),
     failedVersion: FAILED_VERSION,
   };
 }
@@ -109,7 +109,7 @@ export function writeClusterMarkFile(
 /** Writes the file that leads to the mark file, or removes it if the mark file is in the cluster directory. */
 export function linkClusterMarkFile(
   files: Files,
-  { component, serviceId, markDirectory }: Pick<ClusterMarkFileFacts, 'component' | 'serviceId' | 'markDirectory'>,
+  { component, serviceId, markDirectory }: Pick<ClusterMarkFileInfo, 'component' | 'serviceId' | 'markDirectory'>,
   clusterDirectory: string,
 ): void {
   const linkPath = `${clusterDirectory}/${clusterMarkFileName(component, serviceId, 'lnk')}`;

@@ -320,14 +320,14 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
   const lengths = { free: freeLength, needed, peak, perClient: 2 * stream(config.ingressChannel) };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
-  const facts = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
+  const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
   if (freeLength >= peak) {
-    return { level: 'ok', check: 'shared memory', text: facts };
+    return { level: 'ok', check: 'shared memory', text: details };
   }
   const advice = 'Raise shm_size, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.';
   return freeLength < needed
-    ? { level: 'error', check: 'shared memory', text: `too little to run: ${facts}. ${advice}` }
-    : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${facts}. ${advice}` };
+    ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
+    : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };
 }
 
 function streamLength(channel: string, driver: DriverConfig): number {

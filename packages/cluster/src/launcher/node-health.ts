@@ -52,17 +52,17 @@ export async function answerNodeProbes(endpoint: string | undefined, sources: No
   const { clusterDirectoryName, servicesDirectoryName, storageDirectoryName } = settings;
   const { archiveDirectoryName } = resolveSettings(archiveSettings, sources);
   const directories = [clusterDirectoryName, servicesDirectoryName, storageDirectoryName ?? archiveDirectoryName];
-  const facts = { clusterId, directories: directories.filter((path) => path !== undefined) };
+  const info = { clusterId, directories: directories.filter((path) => path !== undefined) };
   const module = threadModule('health-thread', '../bin', import.meta.url);
-  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, facts }, module, memberSubject)) };
+  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, info }, module, memberSubject)) };
 }
 
-interface MemberFacts {
+interface MemberInfo {
   readonly clusterId: number;
   readonly directories: readonly string[];
 }
 
-export function memberSubject({ clusterId, directories }: MemberFacts): HealthSubject<NodeHealth> {
+export function memberSubject({ clusterId, directories }: MemberInfo): HealthSubject<NodeHealth> {
   return {
     directories,
     healthOf: (counters) => healthOf(counters, clusterId),

@@ -70,12 +70,12 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
   const { config, platform, notice, signal } = plan;
   const { files } = platform;
   const { clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
-  const facts = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
+  const info = { component: 'CONSENSUS_MODULE', serviceId: -1, markDirectory } as const;
   refuseNewerFiles(files, clusterDirectoryName);
   files.createDirectories(clusterDirectoryName);
   files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
-    ...facts,
+    ...info,
     isOwn: hasRecord(files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
@@ -83,7 +83,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     signal,
   });
   return startWithMarkFile(platform, options, async (markFile) => {
-    linkClusterMarkFile(files, facts, clusterDirectoryName);
+    linkClusterMarkFile(files, info, clusterDirectoryName);
     if (config.deleteClusterOnStart) {
       for (const name of files.list(clusterDirectoryName).filter((each) => !each.startsWith('cluster-mark'))) {
         files.deleteTree(`${clusterDirectoryName}/${name}`);
@@ -164,8 +164,8 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const { join } = given.config;
   const isNamed = join.length === 0 || roster.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
   if (resources.membership !== undefined && !isNamed) {
-    const facts = `join=${join} members=${roster.members.map(addressOf)}`;
-    notice(`the member stays in the cluster of its directory, although join names none of its members: ${facts}`);
+    const details = `join=${join} members=${roster.members.map(addressOf)}`;
+    notice(`the member stays in the cluster of its directory, although join names none of its members: ${details}`);
   }
   const id = roster.memberId;
   const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });

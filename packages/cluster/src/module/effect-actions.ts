@@ -205,8 +205,8 @@ export class EffectActions {
         break;
       case 'quorumFellBehind': {
         // Programs for the reference wait for these words.
-        const facts = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
-        const text = `quorum position went backwards: ${facts}; commits wait until a follower has caught up`;
+        const details = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
+        const text = `quorum position went backwards: ${details}; commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
         break;
       }

@@ -80,8 +80,8 @@ function* copyFile(
     } else if (foreignSource !== undefined && !without.includes(foreignSource)) {
       without.push(foreignSource);
     } else if (missing.length > 0) {
-      const facts = `serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', `no intact copy of a service's file was found: ${facts}`);
+      const details = `serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', `no intact copy of a service's file was found: ${details}`);
     } else {
       return writer.parts;
     }

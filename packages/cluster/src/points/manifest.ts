@@ -36,7 +36,7 @@ export interface Part {
 }
 
 /** What an archive needs to know about a recording. */
-export interface StreamFacts {
+export interface StreamInfo {
   readonly initialTermId: number;
   readonly termBufferLength: number;
   readonly segmentFileLength: number;
@@ -49,13 +49,13 @@ export interface StreamFacts {
 
 /** Its parts have whole messages, and may reach beyond both positions. */
 export interface PointRecording {
-  readonly stream: StreamFacts;
+  readonly stream: StreamInfo;
   readonly startPosition: number;
   readonly stopPosition: number;
   readonly parts: readonly Part[];
 }
 
-export interface SnapshotFacts {
+export interface SnapshotInfo {
   readonly serviceId: number;
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
@@ -63,7 +63,7 @@ export interface SnapshotFacts {
   readonly timestamp: number;
 }
 
-export type PointSnapshot = SnapshotFacts & PointRecording;
+export type PointSnapshot = SnapshotInfo & PointRecording;
 
 export interface PointFile extends ListedFile {
   readonly serviceId: number;

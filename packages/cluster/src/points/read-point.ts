@@ -84,8 +84,8 @@ export class HistoryReader {
     const { label, entries } = readStoredSnapshot(snapshot.recording, ownerAt(index));
     // A snapshot at position 0 is from an earlier log, and names any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
-      const facts = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
-      throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${facts}`);
+      const details = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${details}`);
     }
     this.appVersion = label.appVersion;
     this.#timeUnit = index === 0 ? label.timeUnit : this.#timeUnit;

@@ -15,7 +15,7 @@ import {
   isPaddingFrame,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
-import { type Part, type PointRecording, partsWithin, RECORDINGS_FOLDER, type StreamFacts } from './manifest.ts';
+import { type Part, type PointRecording, partsWithin, RECORDINGS_FOLDER, type StreamInfo } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
 export class RecordingWriter {
@@ -79,7 +79,7 @@ export class RecordingWriter {
   }
 
   /** All whole messages after a position. */
-  recording(descriptor: StreamFacts, startPosition: number): PointRecording {
+  recording(descriptor: StreamInfo, startPosition: number): PointRecording {
     const { initialTermId, termBufferLength, segmentFileLength, mtuLength } = descriptor;
     const { sessionId, streamId, strippedChannel, originalChannel } = descriptor;
     const lengths = { termBufferLength, segmentFileLength, mtuLength };

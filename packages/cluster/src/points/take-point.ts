@@ -178,8 +178,8 @@ export class PointTaker {
     }
     const { log } = point;
     if (log.stopPosition > this.#goal.position && response.memberId !== response.leaderMemberId) {
-      const facts = `backupPosition=${log.stopPosition} sourcePosition=${this.#goal.position}`;
-      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${facts}`);
+      const details = `backupPosition=${log.stopPosition} sourcePosition=${this.#goal.position}`;
+      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${details}`);
     }
     const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goal.position;
     const isBridgeGivenUp =
@@ -283,7 +283,7 @@ export class PointTaker {
       return known.snapshots;
     }
     const snapshots: PointSnapshot[] = [];
-    for (const { recordingId, ...facts } of this.#source.response.snapshots.toSorted(
+    for (const { recordingId, ...info } of this.#source.response.snapshots.toSorted(
       (a, b) => a.serviceId - b.serviceId,
     )) {
       const stream = yield* this.#describe(recordingId);
@@ -295,7 +295,7 @@ export class PointTaker {
       yield* copy.open({ ...this.#placeOf(stream), params: { position, length: stopPosition - position } });
       yield* copy.reach(stopPosition, config.replicationProgressTimeoutNs, 'the copy of a snapshot has stalled:');
       this.#copies.delete(copy);
-      snapshots.push({ ...facts, timestamp: Number(facts.timestamp), ...writer.recording(stream, position) });
+      snapshots.push({ ...info, timestamp: Number(info.timestamp), ...writer.recording(stream, position) });
     }
     return snapshots;
   }
@@ -317,8 +317,8 @@ export class PointTaker {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
     }
     if (reader.logPosition !== log.stopPosition) {
-      const facts = `logPosition=${log.stopPosition} expected=${reader.logPosition}`;
-      throw new AeronError('CLUSTER', `the log does not fit the snapshot: ${facts}`);
+      const details = `logPosition=${log.stopPosition} expected=${reader.logPosition}`;
+      throw new AeronError('CLUSTER', `the log does not fit the snapshot: ${details}`);
     }
     const times = { startTimeMs: reader.startTimeMs, timeMs: Math.max(reader.timeMs, this.#goal.timeMs) };
     const point = {

@@ -37,10 +37,10 @@ export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiv
   ] as const;
   for (const [path, length] of needs) {
     if (files.usableSpace(path) < length) {
-      const facts = `path=${path} neededLength=${length} usableLength=${files.usableSpace(path)}`;
+      const details = `path=${path} neededLength=${length} usableLength=${files.usableSpace(path)}`;
       throw new AeronError(
         'STORAGE_SPACE',
-        `the point does not fit, and nothing was written: ${facts}. Make room, or use a larger disk`,
+        `the point does not fit, and nothing was written: ${details}. Make room, or use a larger disk`,
       );
     }
   }
@@ -65,8 +65,8 @@ export function* writePoint(
   const times = { startTimestamp: point.startTimeMs, stopTimestamp: point.timeMs };
   const recordings = [point.log, ...point.snapshots].map((recording) => {
     const { stream, startPosition, stopPosition } = recording;
-    const facts = { ...stream, ...times, startPosition, stopPosition, sourceIdentity: 'aeron:ipc' };
-    return { facts, frames: framesOf(store, recording) };
+    const info = { ...stream, ...times, startPosition, stopPosition, sourceIdentity: 'aeron:ipc' };
+    return { info, frames: framesOf(store, recording) };
   });
   progress.begin('restoring', restoredLength(point));
   for (const step of importRecordings(target.files, target.archiveDirectory, recordings)) {

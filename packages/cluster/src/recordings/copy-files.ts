@@ -158,7 +158,7 @@ export function copiedText({ fileCount, length }: CopiedFiles): string {
 }
 
 export function incompleteText({ directory, file, missing, problems }: Target & Mended): string {
-  const facts = `path=${filePath(directory, file.name)} ${rangesText(missing)}`;
+  const details = `path=${filePath(directory, file.name)} ${rangesText(missing)}`;
   const answers = problems.size > 0 ? `; ${problemsText(problems)}` : '';
-  return `no intact copy of a part of a service's file was found: ${facts}${answers}`;
+  return `no intact copy of a part of a service's file was found: ${details}${answers}`;
 }

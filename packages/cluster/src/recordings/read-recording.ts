@@ -84,8 +84,8 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
       return fragmentCount;
     }
     if (image.position === position && (image.isClosed || image.isEndOfStream)) {
-      const facts = `recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
-      throw new AeronError('ARCHIVE', `the replay of a recording has ended early: ${facts}`);
+      const details = `recordingId=${recordingId} position=${position} stopPosition=${stopPosition}`;
+      throw new AeronError('ARCHIVE', `the replay of a recording has ended early: ${details}`);
     }
     yield 'READ_RECORDING';
   }

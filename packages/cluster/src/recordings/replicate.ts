@@ -87,7 +87,7 @@ export function* replicate(
   { stopPosition, sessionId, onProgress }: ReplicateOptions = {},
 ): Task<void> {
   const { aeron } = archive;
-  const facts = `recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
+  const details = `recordingId=${copy.srcRecordingId} source=${source.controlChannel}`;
   const fields = {
     srcRecordingId: copy.srcRecordingId,
     srcControlChannel: source.controlChannel,
@@ -114,7 +114,11 @@ export function* replicate(
       failure = error;
     },
   });
-  const checkProgress = watchProgress(aeron.platform.clock, source.progressTimeoutNs, `the copy has stalled: ${facts}`);
+  const checkProgress = watchProgress(
+    aeron.platform.clock,
+    source.progressTimeoutNs,
+    `the copy has stalled: ${details}`,
+  );
   try {
     yield* settled('COPY_RECORDING', request);
     while (!hasEnded && failure === undefined) {
@@ -232,8 +236,8 @@ function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy,
   try {
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
-      const facts = `recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
-      throw new AeronError('CLUSTER', `the copy of a snapshot is incomplete: ${facts}`);
+      const details = `recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
+      throw new AeronError('CLUSTER', `the copy of a snapshot is incomplete: ${details}`);
     }
     const problem = `timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
     const stopping = stoppedPosition(archive, copy.dstRecordingId);

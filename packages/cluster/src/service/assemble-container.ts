@@ -71,12 +71,12 @@ type ContainerServer = Server & { readonly failures: ServiceFailures };
 export async function assembleContainer(plan: ContainerPlan): Promise<ContainerServer> {
   const { config, platform, notice, signal } = plan;
   const { serviceId, clusterDirectoryName, markFileDirectoryName: markDirectory, errorBufferLength } = config;
-  const facts = { component: 'CONTAINER', serviceId, markDirectory } as const;
+  const info = { component: 'CONTAINER', serviceId, markDirectory } as const;
   refuseNewerFiles(platform.files, clusterDirectoryName);
   platform.files.createDirectories(clusterDirectoryName);
   platform.files.createDirectories(markDirectory);
   const options = clusterMarkFileOptions({
-    ...facts,
+    ...info,
     isOwn: hasRecord(platform.files, clusterDirectoryName),
     errorBufferLength,
     filePageSize: FILE_PAGE_SIZE,
@@ -89,7 +89,7 @@ export async function assembleContainer(plan: ContainerPlan): Promise<ContainerS
     return options.checkExisting?.(buffer);
   };
   return startWithMarkFile(platform, { ...options, checkExisting }, async (markFile) => {
-    linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
+    linkClusterMarkFile(platform.files, info, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     const aeron = await connectToDriver(plan, errors);
     try {
@@ -245,10 +245,10 @@ function newTap({ config, service, observer }: ContainerPlan, state: LogState, l
     : undefined;
   const tap = new ServiceTap(state, digests, observer);
   if (service.onRoleChange !== undefined) {
-    tap.onLocalFact('knowsRole');
+    tap.onLocalValue('knowsRole');
   }
   if (service.onNewLeadershipTerm !== undefined) {
-    tap.onLocalFact('knowsLeaderId');
+    tap.onLocalValue('knowsLeaderId');
   }
   return tap;
 }

@@ -36,8 +36,8 @@ it('many callers that do not read stay within the limit for all, and one with fe
   const dependencies = dependenciesOf({ maxTotalLength, postClose: (id) => void closedIds.push(id) });
   const sessions = Array.from({ length: 100 }, (_, clusterSessionId) => {
     const responseChannel = `aeron:udp?endpoint=host:1|owner=client:${clusterSessionId}`;
-    const facts = { clusterSessionId, responseStreamId: 1, responseChannel, encodedPrincipal: new Uint8Array(0) };
-    return new SessionEgress(dependencies, facts);
+    const info = { clusterSessionId, responseStreamId: 1, responseChannel, encodedPrincipal: new Uint8Array(0) };
+    return new SessionEgress(dependencies, info);
   });
   const before = usedLength();
   for (const [id, egress] of sessions.entries()) {
@@ -52,13 +52,13 @@ it('many callers that do not read stay within the limit for all, and one with fe
 
 it.each([1, 100])('counts at least the memory that a waiting answer of %d bytes takes', (length) => {
   const waitingByOwner = new Map<string, number>();
-  const facts = {
+  const info = {
     clusterSessionId: 1,
     responseStreamId: 1,
     responseChannel: 'aeron:ipc',
     encodedPrincipal: new Uint8Array(0),
   };
-  const egress = new SessionEgress(dependenciesOf({ waitingByOwner }), facts);
+  const egress = new SessionEgress(dependenciesOf({ waitingByOwner }), info);
   const message = new Uint8Array(length);
   egress.connect(true);
   const before = usedLength();

@@ -23,7 +23,7 @@ import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceTap } from './service-tap.ts';
 
 /** The properties of a session, as logged when it opened. */
-export interface ClientSessionFacts {
+export interface ClientSessionInfo {
   readonly clusterSessionId: number;
   readonly responseStreamId: number;
   readonly responseChannel: string;
@@ -43,11 +43,11 @@ export class ClientSession {
   readonly #egress: SessionEgress;
 
   /** @internal For the container. */
-  constructor(facts: ClientSessionFacts, egress: SessionEgress) {
-    this.id = facts.clusterSessionId;
-    this.responseStreamId = facts.responseStreamId;
-    this.responseChannel = facts.responseChannel;
-    this.encodedPrincipal = facts.encodedPrincipal;
+  constructor(info: ClientSessionInfo, egress: SessionEgress) {
+    this.id = info.clusterSessionId;
+    this.responseStreamId = info.responseStreamId;
+    this.responseChannel = info.responseChannel;
+    this.encodedPrincipal = info.encodedPrincipal;
     this.#egress = egress;
   }
 
@@ -156,7 +156,7 @@ interface WaitingMessage {
 /** Sends the messages of a service to one client. It is connected only on the leader. */
 export class SessionEgress {
   readonly #dependencies: EgressDependencies;
-  readonly #facts: ClientSessionFacts;
+  readonly #info: ClientSessionInfo;
   readonly #header = newSessionHeader();
   /** The session whose stream this one uses, and the connected sessions that use the stream of this one. */
   readonly #gateway: SessionEgress | undefined;
@@ -169,11 +169,11 @@ export class SessionEgress {
   /** Set while the end of the session waits for `count` messages. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
-  constructor(dependencies: EgressDependencies, facts: ClientSessionFacts, gateway?: SessionEgress) {
+  constructor(dependencies: EgressDependencies, info: ClientSessionInfo, gateway?: SessionEgress) {
     this.#dependencies = dependencies;
     this.#gateway = gateway;
-    this.#facts = facts;
-    this.#header.clusterSessionId = facts.clusterSessionId;
+    this.#info = info;
+    this.#header.clusterSessionId = info.clusterSessionId;
   }
 
   get maxMessageLength(): number | undefined {
@@ -190,7 +190,7 @@ export class SessionEgress {
    * @param isInherited such sessions come all at once, so they take turns. A new one never waits behind them.
    */
   connect(isInherited: boolean): void {
-    if (gatewayIdOf(this.#facts) !== undefined) {
+    if (gatewayIdOf(this.#info) !== undefined) {
       this.#joinGateway();
       return;
     }
@@ -250,7 +250,7 @@ export class SessionEgress {
     const { claims, tap } = this.#dependencies;
     claims.checkNotWriting();
     const bytes = viewOf(message);
-    tap.onOutput('send', this.#facts.clusterSessionId, bytes, offset, length);
+    tap.onOutput('send', this.#info.clusterSessionId, bytes, offset, length);
     this.#deliver(bytes, offset, length ?? bytes.length - offset);
   }
 
@@ -291,7 +291,7 @@ export class SessionEgress {
   }
 
   get #owner(): string {
-    return sessionOwner(this.#facts) ?? `session:${this.#facts.clusterSessionId}`;
+    return sessionOwner(this.#info) ?? `session:${this.#info.clusterSessionId}`;
   }
 
   /** @returns the memory that all sessions of the owner hold afterwards. */
@@ -313,7 +313,7 @@ export class SessionEgress {
     const { claims, tap, state } = this.#dependencies;
     const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
     this.#stamp(state.leadershipTermId, state.time);
-    const tapped = tap.claimWriter('send', this.#facts.clusterSessionId, length, write);
+    const tapped = tap.claimWriter('send', this.#info.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
     if (unsent !== undefined) {
       this.#deliver(unsent.bytes, 0, length);
@@ -339,7 +339,7 @@ export class SessionEgress {
 
   #postClose(): void {
     this.#closing = undefined;
-    this.#dependencies.postClose(this.#facts.clusterSessionId);
+    this.#dependencies.postClose(this.#info.clusterSessionId);
   }
 
   #sendWaiting(nowNs: number): number {
@@ -373,7 +373,7 @@ export class SessionEgress {
   }
 
   #add(): PendingResource<Publication> {
-    const { responseChannel, responseStreamId } = this.#facts;
+    const { responseChannel, responseStreamId } = this.#info;
     const { aeron } = this.#dependencies;
     return addConcurrentPublication(aeron, withSecurity(aeron, responseChannel, 'clients'), responseStreamId);
   }
@@ -397,7 +397,7 @@ export class SessionEgress {
     } catch (error) {
       this.#giveUp(
         "a client can't be reached",
-        `responseChannel=${this.#facts.responseChannel} ${toError(error).message}`,
+        `responseChannel=${this.#info.responseChannel} ${toError(error).message}`,
       );
       return undefined;
     }
@@ -429,10 +429,11 @@ export class SessionEgress {
   }
 
   #giveUp(problem: string, details: string): void {
-    const { clusterSessionId } = this.#facts;
-    const facts = `clusterSessionId=${clusterSessionId} ${details}`;
+    const { clusterSessionId } = this.#info;
     this.#postClose();
     this.disconnect();
-    this.#dependencies.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
+    this.#dependencies.onError(
+      new AeronError('CLUSTER', `${problem}, its session is closed: clusterSessionId=${clusterSessionId} ${details}`),
+    );
   }
 }

@@ -5,7 +5,7 @@ import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core/internal';
 import { NULL_VALUE } from '../consensus/messages.ts';
 import { gatewayIdOf } from '../state/session-owner.ts';
-import { ClientSession, type ClientSessionFacts, type EgressDependencies, SessionEgress } from './client-session.ts';
+import { ClientSession, type ClientSessionInfo, type EgressDependencies, SessionEgress } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
 interface Entry {
@@ -60,14 +60,14 @@ export class ClientSessions {
   }
 
   /** @throws AeronError if there is a session with this id. */
-  add(facts: ClientSessionFacts): ClientSession {
-    const { clusterSessionId } = facts;
+  add(info: ClientSessionInfo): ClientSession {
+    const { clusterSessionId } = info;
     if (this.#entries.has(clusterSessionId)) {
       throw new AeronError('CLUSTER', `the log opens a session twice: clusterSessionId=${clusterSessionId}`);
     }
-    const gateway = this.#entries.get(gatewayIdOf(facts) ?? NULL_VALUE);
-    const egress = new SessionEgress(this.#egressDependencies, facts, gateway?.egress);
-    const session = new ClientSession(facts, egress);
+    const gateway = this.#entries.get(gatewayIdOf(info) ?? NULL_VALUE);
+    const egress = new SessionEgress(this.#egressDependencies, info, gateway?.egress);
+    const session = new ClientSession(info, egress);
     this.#entries.set(clusterSessionId, { session, egress });
     if (clusterSessionId < this.#highestId) {
       this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));

@@ -78,7 +78,7 @@ export class Cluster {
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
   get memberId(): number {
-    this.#tap.onLocalFact('knowsMemberId');
+    this.#tap.onLocalValue('knowsMemberId');
     return this.#state.memberId;
   }
 
@@ -110,7 +110,7 @@ export class Cluster {
 
   /** The role of this member. The replicated state must not depend on it. */
   get role(): ClusterRole {
-    this.#tap.onLocalFact('knowsRole');
+    this.#tap.onLocalValue('knowsRole');
     return this.#state.role;
   }
 

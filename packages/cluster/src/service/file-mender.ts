@@ -175,8 +175,8 @@ export class FileMender implements DamageListener {
 
   /** Takes what the start of the member could not repair. */
   onLoaded({ file, damaged, problem }: LackingFile): void {
-    const facts = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
-    Object.assign(this.#suspect(file.name), facts);
+    const info = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
+    Object.assign(this.#suspect(file.name), info);
     this.#mark(file.name, 'suspect');
   }
 
@@ -372,9 +372,9 @@ export class FileMender implements DamageListener {
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
     } else if (suspect.reportedLoss !== rangesText(suspect.tried)) {
       suspect.reportedLoss = rangesText(suspect.tried);
-      const facts = `path=${filePath(store.directory, name)} ${suspect.reportedLoss}; ${suspect.answers}`;
+      const details = `path=${filePath(store.directory, name)} ${suspect.reportedLoss}; ${suspect.answers}`;
       const advice = `The member serves all else, and tries again. ${fileRemedy(config.clusterDirectoryName)}`;
-      onError(new AeronError('FILE_ACCESS', `a part of a service's file stays damaged: ${facts}. ${advice}`));
+      onError(new AeronError('FILE_ACCESS', `a part of a service's file stays damaged: ${details}. ${advice}`));
     }
   }
 

@@ -154,8 +154,8 @@ export class FileStore {
 
   /** Adds a file of the snapshot that is being loaded. */
   add({ name, length, checksum, givenUp }: ListedFile): void {
-    const facts = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, checksum, givenUp };
-    this.live.set(name, Object.assign(new StoredFile(name), facts));
+    const info = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, checksum, givenUp };
+    this.live.set(name, Object.assign(new StoredFile(name), info));
     this.isUsed = true;
   }
 

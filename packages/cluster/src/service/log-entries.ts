@@ -130,8 +130,8 @@ export class LogEntries {
     const { service, callbacks, sessions, state, config } = this.#dependencies;
     const { clusterSessionId, timestamp, responseStreamId, responseChannel, encodedPrincipal } = event;
     this.#advance(header, timestamp);
-    const facts = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
-    const session = sessions.add(facts);
+    const info = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
+    const session = sessions.add(info);
     if (state.role === 'LEADER' && config.isRespondingService) {
       sessions.connect(clusterSessionId);
     }
@@ -148,8 +148,8 @@ export class LogEntries {
     this.#advance(header, timestamp);
     const session = sessions.remove(clusterSessionId);
     if (session === undefined) {
-      const facts = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
-      onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${facts}`, { category: 'WARN' }));
+      const details = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
+      onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${details}`, { category: 'WARN' }));
       return;
     }
     if (service.onSessionClose !== undefined) {
@@ -298,16 +298,16 @@ class VersionWatch {
     if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {
       return;
     }
-    const facts = `appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
+    const details = `appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
     if (hasOtherRules(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
-        `the service refuses entries of another minor version, because confirmed results could change: ${facts}. ` +
+        `the service refuses entries of another minor version, because confirmed results could change: ${details}. ` +
           `To upgrade, ${UPGRADE_ADVICE}. If the other members are upgraded and run, empty the directories of this one`,
       );
     }
     this.#reportedVersion = this.logVersion;
     this.#isNewlyReported = true;
-    const text = `the service applies entries of another version: ${facts}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
+    const text = `the service applies entries of another version: ${details}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
     this.#onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 }

@@ -77,8 +77,8 @@ export class ServiceFiles {
       length += bytes.length;
     }
     if (length > MAX_PIECE_LENGTH) {
-      const facts = `name=${name} length=${length} max=${MAX_PIECE_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `the piece is too long: ${facts}`);
+      const details = `name=${name} length=${length} max=${MAX_PIECE_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the piece is too long: ${details}`);
     }
     return store.append(name, parts, length);
   }
@@ -205,8 +205,8 @@ export class ServiceFiles {
       throw new AeronError('INVALID_ARGUMENT', `the service has no such file: name=${String(name).slice(0, 200)}`);
     }
     if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= file.length)) {
-      const facts = `name=${name} from=${from} to=${to} fileLength=${file.length}`;
-      throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${facts}`);
+      const details = `name=${name} from=${from} to=${to} fileLength=${file.length}`;
+      throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${details}`);
     }
     return file;
   }

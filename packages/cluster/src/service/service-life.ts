@@ -24,8 +24,8 @@ import { AgentTerminationError } from '@aeron/core';
 import { AeronError, type GuardedCounter, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
-import type { RecoveryFacts } from '../status/cluster-counter-details.ts';
-import { findClusterCounter, readRecoveryFacts } from '../status/cluster-counter-details.ts';
+import type { RecoveryInfo } from '../status/cluster-counter-details.ts';
+import { findClusterCounter, readRecoveryInfo } from '../status/cluster-counter-details.ts';
 import type { SnapshotMessages } from './clustered-service.ts';
 import type { JoinRequest } from './module-requests.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
@@ -70,7 +70,7 @@ export class ServiceLife {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
     // Only a module that starts has the first counter. The second one outlives its module until the driver's next tick.
-    const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryFacts(counters, config.clusterId));
+    const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
     );
@@ -93,7 +93,7 @@ export class ServiceLife {
   }
 
   /** Loads the snapshot that the consensus module has chosen, and acknowledges success or failure. */
-  *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryFacts): Task<void> {
+  *#recover({ logPosition, timestamp, leadershipTermId, snapshotRecordingIds }: RecoveryInfo): Task<void> {
     const { aeron, config, state, link, archiveConfig } = this.#dependencies;
     Object.assign(state, { logPosition, time: timestamp, leadershipTermId });
     let failure: Error | undefined;
@@ -172,8 +172,8 @@ export class ServiceLife {
       const deadlineNs = clock.nanoTime() + IMAGE_TIMEOUT_NS;
       const image = yield* until('AWAIT_LOG_IMAGE', () => {
         if (clock.nanoTime() >= deadlineNs) {
-          const facts = `logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
-          throw new AeronError('TIMEOUT', `timed out waiting for the log image: ${facts}`);
+          const details = `logSessionId=${request.logSessionId} timeoutNs=${IMAGE_TIMEOUT_NS}`;
+          throw new AeronError('TIMEOUT', `timed out waiting for the log image: ${details}`);
         }
         const found = pending.poll(clock.nanoTime())?.imageBySessionId(request.logSessionId);
         return found ?? (isOld() ? 'OLD' : undefined);
@@ -190,8 +190,8 @@ export class ServiceLife {
       if (error instanceof AgentTerminationError) {
         throw error;
       }
-      const facts = `logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
-      onError(new AeronError('CLUSTER', `can't join the log, trying again: ${toError(error).message}: ${facts}`));
+      const details = `logChannel=${channel} logStreamId=${request.logStreamId} logSessionId=${request.logSessionId}`;
+      onError(new AeronError('CLUSTER', `can't join the log, trying again: ${toError(error).message}: ${details}`));
       const retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
       yield* until('PAUSE', () => isOld() || clock.nanoTime() >= retryAtNs || undefined);
       return undefined;
@@ -205,13 +205,13 @@ export class ServiceLife {
   /** Applies all entries before the start of this log. */
   *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#dependencies;
-    const facts = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
+    const details = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
       // Only the module's subscription holds the position. A new election closes it, and another request follows.
-      throw new AeronError('CLUSTER', `the consensus module has left this log: ${facts}`);
+      throw new AeronError('CLUSTER', `the consensus module has left this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
-      throw new AgentTerminationError(`the log does not continue at the position of the service: ${facts}`);
+      throw new AgentTerminationError(`the log does not continue at the position of the service: ${details}`);
     }
     if (state.logPosition < joinPosition) {
       yield* withArchive(aeron, archiveConfig, (archive) => this.#catchUp(archive, joinPosition));
@@ -220,9 +220,9 @@ export class ServiceLife {
 
   *#catchUp(archive: ArchiveSession, toPosition: number): Task<void> {
     const { state, config } = this.#dependencies;
-    const facts = `servicePosition=${state.logPosition} logPosition=${toPosition}`;
+    const details = `servicePosition=${state.logPosition} logPosition=${toPosition}`;
     if (this.#logRecordingId === -1) {
-      throw new AgentTerminationError(`the service is behind, and the recording of the log is unknown: ${facts}`);
+      throw new AgentTerminationError(`the service is behind, and the recording of the log is unknown: ${details}`);
     }
     const position = state.logPosition;
     const replay = yield* openReplay(archive, {
@@ -235,7 +235,7 @@ export class ServiceLife {
       while (replay.image.position < toPosition) {
         const fragments = yield* this.#readSome(replay.image, toPosition);
         if (fragments === 0 && replay.image.isClosed) {
-          throw new AeronError('CLUSTER', `the archive has stopped the replay of the log: ${facts}`);
+          throw new AeronError('CLUSTER', `the archive has stopped the replay of the log: ${details}`);
         }
         yield 'CATCH_UP';
       }
@@ -344,8 +344,8 @@ export class ServiceLife {
       }
       yield* until('FLUSH', () => link.isFlushed || undefined);
       const isExpected = state.logPosition === termination.logPosition;
-      const facts = `logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
-      throw new AgentTerminationError(`the cluster has ended this member: ${facts}`, { isExpected });
+      const details = `logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
+      throw new AgentTerminationError(`the cluster has ended this member: ${details}`, { isExpected });
     }
   }
 

@@ -37,7 +37,7 @@ import {
   writeSnapshot,
 } from '../recordings/snapshot-format.ts';
 import type { ClusterTimeUnitName } from '../state/service-log-state.ts';
-import type { ClientSessionFacts } from './client-session.ts';
+import type { ClientSessionInfo } from './client-session.ts';
 import type { BackgroundSnapshot, SnapshotContents, SnapshotMessages } from './clustered-service.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
@@ -260,8 +260,8 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
     return undefined;
   }
   if (!Number.isSafeInteger(maxMessageLength) || maxMessageLength < 0) {
-    const facts = `maxMessageLength=${maxMessageLength}`;
-    throw new AeronError('INVALID_ARGUMENT', `the longest message of a snapshot must be a number of bytes: ${facts}`);
+    const details = `maxMessageLength=${maxMessageLength}`;
+    throw new AeronError('INVALID_ARGUMENT', `the longest message of a snapshot must be a number of bytes: ${details}`);
   }
   return { longestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
@@ -367,7 +367,7 @@ class BodyWriter {
 const timeUnitName = enumNames(ClusterTimeUnit);
 
 export interface LoadedSnapshot {
-  readonly sessions: readonly ClientSessionFacts[];
+  readonly sessions: readonly ClientSessionInfo[];
   readonly files: readonly ListedFile[];
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
@@ -384,7 +384,7 @@ export interface LoadedSnapshot {
  * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use.
  */
 export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
-  const sessions: ClientSessionFacts[] = [];
+  const sessions: ClientSessionInfo[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
   const { label, files, range, replay } = yield* openSnapshot(
     archive,
@@ -404,11 +404,11 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
     messages: messagesOf(replay, recordingId, stopPosition, read),
     checkRead: () => {
       if (read.position < stopPosition) {
-        const facts = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
+        const details = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
         const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
         throw new AeronError(
           'CLUSTER',
-          `onStart has not read the whole snapshot, so state would be lost: ${facts}; ${advice}`,
+          `onStart has not read the whole snapshot, so state would be lost: ${details}; ${advice}`,
         );
       }
     },
@@ -439,8 +439,8 @@ async function* messagesOf(
     yield message;
   }
   if (replay.image.position < stopPosition) {
-    const facts = `recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${facts}`);
+    const details = `recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${details}`);
   }
   read.position = stopPosition;
 }

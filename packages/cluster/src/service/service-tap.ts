@@ -31,9 +31,9 @@ export class ServiceTap {
   }
 
   /** Notes that the service has read a local value, by which its answers may differ between the members. */
-  onLocalFact(fact: 'knowsRole' | 'knowsMemberId' | 'knowsLeaderId'): void {
+  onLocalValue(flag: 'knowsRole' | 'knowsMemberId' | 'knowsLeaderId'): void {
     if (this.digests !== undefined) {
-      this.digests[fact] = true;
+      this.digests[flag] = true;
     }
   }
 
@@ -54,8 +54,8 @@ export class ServiceTap {
       throw this.termination;
     }
     if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > bytes.length) {
-      const facts = `offset=${offset} length=${length} capacity=${bytes.length}`;
-      throw new AeronError('INVALID_ARGUMENT', `the range is not within the message: ${facts}`);
+      const details = `offset=${offset} length=${length} capacity=${bytes.length}`;
+      throw new AeronError('INVALID_ARGUMENT', `the range is not within the message: ${details}`);
     }
     if (this.#isInEntry) {
       this.digests?.onOutput(kind, id, bytes, offset, length);

@@ -16,7 +16,7 @@ export interface ClusterCounterDetails {
  *
  * @source aeron-cluster/RecoveryState
  */
-export interface RecoveryFacts {
+export interface RecoveryInfo {
   /** -1 without a snapshot. */
   readonly leadershipTermId: number;
   readonly logPosition: number;
@@ -68,8 +68,8 @@ export function serviceCounter(
 }
 
 /** The counter by which services learn what to load. */
-export function recoveryCounter(clusterId: number, facts: RecoveryFacts): ClusterCounterDetails {
-  const { leadershipTermId, logPosition, timestamp, serviceCount, snapshotRecordingIds } = facts;
+export function recoveryCounter(clusterId: number, info: RecoveryInfo): ClusterCounterDetails {
+  const { leadershipTermId, logPosition, timestamp, serviceCount, snapshotRecordingIds } = info;
   const key = AtomicBuffer.allocate(RECOVERY_KEY.snapshotRecordingIds + 8 * snapshotRecordingIds.length);
   key.putInt64(RECOVERY_KEY.leadershipTermId, leadershipTermId);
   key.putInt64(RECOVERY_KEY.logPosition, logPosition);
@@ -124,7 +124,7 @@ export function findClusterCounter(
 }
 
 /** @returns undefined unless a consensus module is starting. */
-export function readRecoveryFacts(counters: CountersReader, clusterId: number): RecoveryFacts | undefined {
+export function readRecoveryInfo(counters: CountersReader, clusterId: number): RecoveryInfo | undefined {
   const copyKey = (id: number): AtomicBuffer => new AtomicBuffer(new Uint8Array(counters.getCounterKey(id).bytes));
   const key = readClusterCounter(counters, 'RECOVERY_STATE', clusterId, copyKey);
   if (key === undefined) {

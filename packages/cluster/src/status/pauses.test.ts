@@ -3,7 +3,7 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import { causeOf, Pauses } from './pauses.ts';
 
-interface FactsInMs {
+interface InfoInMs {
   readonly collecting?: number;
   readonly syncing?: number;
   readonly running?: number;
@@ -11,7 +11,7 @@ interface FactsInMs {
   readonly handler?: number;
 }
 
-it.each<[FactsInMs, string]>([
+it.each<[InfoInMs, string]>([
   [{ collecting: 190, running: 195, handler: 198 }, 'garbage collection took 190 ms'],
   [{ running: 199, handler: 198 }, 'a handler took 198 ms'],
   [{ running: 1, handler: 198 }, 'a handler took 198 ms'],

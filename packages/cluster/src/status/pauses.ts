@@ -16,7 +16,7 @@ const PERIOD_NS = 10e9;
 const MIN_SHARE = 0.2;
 
 /** What is known about a pause of a thread. The parts can overlap. */
-export interface PauseFacts {
+export interface PauseInfo {
   readonly durationNs: number;
   readonly collectingNs: number;
   readonly syncingNs: number;
@@ -33,7 +33,7 @@ export interface TimedWork {
 }
 
 /** Names only what was measured, the longest part first. */
-export function causeOf({ durationNs, collectingNs, syncingNs, scheduler, work }: PauseFacts): string {
+export function causeOf({ durationNs, collectingNs, syncingNs, scheduler, work }: PauseInfo): string {
   const parts: [text: string, durationNs: number][] = [
     ['garbage collection took', collectingNs],
     ['syncs of the disk blocked it for', syncingNs],
@@ -67,7 +67,7 @@ interface PausesDependencies {
   readonly notice: (text: string) => void;
 }
 
-interface Stall extends Omit<PauseFacts, 'collectingNs'> {
+interface Stall extends Omit<PauseInfo, 'collectingNs'> {
   readonly endNs: number;
 }
 

@@ -21,7 +21,7 @@ import {
 import { type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { clusterCounter, type RecoveryFacts, recoveryCounter } from '../status/cluster-counter-details.ts';
+import { clusterCounter, type RecoveryInfo, recoveryCounter } from '../status/cluster-counter-details.ts';
 
 // For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and
 // sees what the service asks for.
@@ -35,7 +35,7 @@ const SERVICE_STREAM_ID = 104;
 const MODULE_STREAM_ID = 105;
 const LOG_CHANNEL = 'aeron:ipc?term-length=64k';
 const LOG_STREAM_ID = 100;
-const NO_SNAPSHOT: RecoveryFacts = {
+const NO_SNAPSHOT: RecoveryInfo = {
   leadershipTermId: -1,
   logPosition: 0,
   timestamp: 0,
@@ -88,7 +88,7 @@ export class ScriptedModule {
     });
   }
 
-  static async open(stage: ArchiveStage, recovery: Partial<RecoveryFacts> = {}): Promise<ScriptedModule> {
+  static async open(stage: ArchiveStage, recovery: Partial<RecoveryInfo> = {}): Promise<ScriptedModule> {
     const aeron = stage.connect();
     const archive = await stage.settle(ArchiveClient.connect({ aeron }));
     const commitPosition = clusterCounter('COMMIT_POSITION', CLUSTER_ID);

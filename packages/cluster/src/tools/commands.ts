@@ -5,7 +5,7 @@
  * @source aeron-cluster/ClusterTool
  */
 
-import { AeronError, type CommandFacts, EXIT_FAILURE, EXIT_SUCCESS } from '@aeron/core/internal';
+import { AeronError, type CommandInfo, EXIT_FAILURE, EXIT_SUCCESS } from '@aeron/core/internal';
 import { describe, describeSnapshot, printErrors } from './describe.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
 import { withNode } from './live-node.ts';
@@ -29,7 +29,7 @@ import { applyToggle, type ToggleRow } from './toggles.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 import { verifyBackup } from './verify-backup.ts';
 
-export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> extends CommandFacts {
+export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> extends CommandInfo {
   readonly options?: readonly (keyof Call['settings'] & string)[];
   /** Whether its directory may be one with restore points. */
   readonly takesPoints?: true;

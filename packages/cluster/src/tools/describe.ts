@@ -34,8 +34,8 @@ export function describe(call: ClusterToolCall): Promise<number> {
 
 export function printErrors(call: ClusterToolCall): Promise<number> {
   return printMarks(call, (title, { header, errorLog }) => {
-    const facts = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
-    call.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, facts);
+    const info = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
+    call.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, info);
     if (header.componentType !== ClusterComponentType.CONTAINER) {
       printDriverErrors(call, header.aeronDirectory);
     }
@@ -143,7 +143,7 @@ function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Par
   });
 }
 
-/** The text of an entry, and its facts. */
+/** The text of an entry, and its details. */
 function entry(title: string, fields: object, more = ''): Parameters<Print> {
   return [`${title}: ${fieldsText(fields, ' ')}${more}`, { entry: title, ...fields }];
 }

@@ -55,8 +55,8 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (history: New
   }
   const history = historyOfOne(call, { ...record, configuration }, commitPosition);
   store(history);
-  const facts = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} historyId=${historyText(historyId)}`;
-  call.print(`Member ${own.id} has all that was committed up to: ${facts}`);
+  const details = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} historyId=${historyText(historyId)}`;
+  call.print(`Member ${own.id} has all that was committed up to: ${details}`);
   if (record.isRejoining) {
     call.print('This member was still catching up after a repair or after it had joined, so it may be far behind.');
   }

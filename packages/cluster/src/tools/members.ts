@@ -72,7 +72,7 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
   return EXIT_SUCCESS;
 }
 
-/** A member as the command `members` shows it. A fact is null if the member that was asked can't tell it. */
+/** A member as the command `members` shows it. A field is null if the member that was asked can't tell it. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
   readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindLength' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
@@ -175,7 +175,7 @@ function readableLine({
   const title = isLeader ? 'leads' : `is a ${role ?? 'standby or a learner'}`;
   const isBehind = (behindLength ?? 0) > 0 && isInStep !== true;
   const remark = isReachable === false ? ', and is not reachable' : isBehind ? ', and is behind' : '';
-  const facts = Object.entries({
+  const details = Object.entries({
     address,
     isReachable: isReachable ?? 'unknown',
     silentMs: isReachable === false ? silentMs : null,
@@ -183,7 +183,7 @@ function readableLine({
     build,
     newestLevel,
   }).filter(([, value]) => value !== null);
-  return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(facts), ' ')}`;
+  return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(details), ' ')}`;
 }
 
 function referenceLine(membership: ClusterMembership): string {

@@ -31,7 +31,7 @@ export function listPoints(call: ClusterToolCall): number {
     const [fromPosition, logPosition, toPosition] = [log.startPosition, log.stopPosition, reach.log.stopPosition];
     const head = `point=${id} time=${time} ${positionsText(point)} length=${length} history=${history}`;
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
-    const facts = {
+    const info = {
       point: id,
       timeMs: point.timeMs,
       snapshotPosition: snapshots[0]?.logPosition ?? null,
@@ -40,7 +40,7 @@ export function listPoints(call: ClusterToolCall): number {
       history,
     };
     const ranges = { fromTimeMs: point.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
-    call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...facts, ...ranges, isDamaged });
+    call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isDamaged });
   }
   for (const id of backup.damagedIds) {
     call.print(`point=${id} DAMAGED: its manifest can't be read`, { point: id, isDamaged: true });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of cluster-tool. Its commands are in commands.ts. */
-import { AeronError, type CommandFacts, findCommand, nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import { AeronError, type CommandInfo, findCommand, nodePlatform, type SettingsTable } from '@aeron/core/internal';
 import type { Program, ProgramCall } from '@aeron/core/program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { ClusterTool } from './cluster-tool.ts';
@@ -37,7 +37,7 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
  */
 export function readToolArguments<Table extends SettingsTable>(
   call: ProgramCall<Table>,
-  commands: Readonly<Record<string, CommandFacts>>,
+  commands: Readonly<Record<string, CommandInfo>>,
 ) {
   const [directory = '', command = '', ...args] = call.arguments;
   findCommand(commands, command, args);

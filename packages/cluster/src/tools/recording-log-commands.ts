@@ -154,12 +154,12 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
   }
   // Only a member that ends together with its cluster stores where its last term ends.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
-    const facts = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
+    const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =
       'If no member is prepared yet, start the cluster and try again. Otherwise restore this member from a copy of a prepared one.';
     return fail(
       call,
-      `nothing was changed, because the log does not end with the snapshot of a shutdown: ${facts}. ${advice}`,
+      `nothing was changed, because the log does not end with the snapshot of a shutdown: ${details}. ${advice}`,
     );
   }
   await seedRecordingLog(call);

@@ -92,8 +92,8 @@ function* repairFile(
     const problem =
       problemsText(new Map(answers.slice(0, SHOWN_SOURCE_COUNT))) ||
       'the backup has no copy that is sure to be of this history';
-    const facts = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
-    print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, facts);
+    const info = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
+    print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
   return { mended, left };
 }

@@ -108,8 +108,8 @@ async function writeMember(
   } finally {
     memberFiles.close();
   }
-  const facts = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
-  call.print(`member is restored: ${positionsText(point)} ${facts}`);
+  const details = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
+  call.print(`member is restored: ${positionsText(point)} ${details}`);
   describeHistory(call, history);
   call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
 }

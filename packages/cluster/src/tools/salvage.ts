@@ -214,23 +214,23 @@ function copyRemains(
   const path = wreck.archiveDirectory;
   const copyOf = (stored: ArchivedRecording, startPosition: number, stopPosition: number) => {
     const { frames: _, messages: __, recordingId: ___, ...descriptor } = stored;
-    const facts = {
+    const info = {
       ...descriptor,
       startPosition,
       stopPosition,
       stopTimestamp: Math.max(stored.stopTimestamp, reader.timeMs),
     };
-    return { facts, frames: wreck.framesOf(stored, startPosition, stopPosition) };
+    return { info, frames: wreck.framesOf(stored, startPosition, stopPosition) };
   };
   const copies = [
     copyOf(wreck.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
     ...snapshots.map(({ recording }) => copyOf(recording, 0, recording.stopPosition)),
   ];
-  const neededLength = copies.reduce((sum, { facts }) => sum + facts.stopPosition - facts.startPosition, SPARE_LENGTH);
+  const neededLength = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
   if (files.usableSpace(path) < neededLength) {
-    const facts = `path=${path} neededLength=${neededLength} usableLength=${files.usableSpace(path)}`;
+    const details = `path=${path} neededLength=${neededLength} usableLength=${files.usableSpace(path)}`;
     refuse(
-      `the disk has no room for a copy of what is kept: ${facts}. Make room, or move the directories to a larger disk`,
+      `the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
     );
   }
   return importRecordings(files, path, copies);

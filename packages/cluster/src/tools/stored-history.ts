@@ -90,8 +90,8 @@ export class StoredHistory {
   startFor(logPosition: number): HistoryStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
-      const facts = `position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
-      throw new AeronError('INVALID_ARGUMENT', `the position is no longer retained: ${facts}`);
+      const details = `position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
+      throw new AeronError('INVALID_ARGUMENT', `the position is no longer retained: ${details}`);
     }
     return start;
   }

@@ -149,8 +149,8 @@ class BackupRun {
       const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
       if (before !== undefined && before.history !== point.history) {
-        const facts = `history=${point.history} earlierHistory=${before.history}`;
-        call.print(`the earlier points are from another cluster, or from before a restore: ${facts}`);
+        const details = `history=${point.history} earlierHistory=${before.history}`;
+        call.print(`the earlier points are from another cluster, or from before a restore: ${details}`);
       }
       if (follows) {
         return await this.#follow(taker, point);

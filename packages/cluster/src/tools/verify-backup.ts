@@ -23,12 +23,12 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
     return await withBackup(call, {}, async (backup) => {
       const pointCount = await readParts(call, backup);
       const open = await openPoint(call, backup, { pointId });
-      const facts = `${positionsText(open.point)} points=${pointCount}`;
+      const details = `${positionsText(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
-        call.print(`backup is readable: ${facts}`);
+        call.print(`backup is readable: ${details}`);
       } else {
         await replayPoint(call, open, serviceModules);
-        call.print(`backup is verified: ${facts} services=${serviceModules.length}`);
+        call.print(`backup is verified: ${details} services=${serviceModules.length}`);
       }
       return EXIT_SUCCESS;
     });
@@ -63,22 +63,22 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
   }
   const idsOf = (isDamaged: boolean): number[] =>
     points.filter((point) => partsOf(point).some(({ name }) => damaged.has(name)) === isDamaged).map(({ id }) => id);
-  const facts = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
+  const details = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
       ? 'Run backup again. It makes an intact point, and mends the parts that it shares. Other damage stays until its point is pruned'
       : damaged.size > 0
         ? 'The damaged log lies between two points, so only a restore with --to can need it'
         : 'The other points do not need that manifest';
-  throw new AeronError('FILE_ACCESS', `${facts}. ${advice}`);
+  throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }
 
 async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModules: readonly string[]): Promise<void> {
   const { files } = call.platform;
   const { backup, point } = open;
   if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
-    const facts = `serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
-    throw new AeronError('INVALID_ARGUMENT', `name one module for each service: ${facts}`);
+    const details = `serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
+    throw new AeronError('INVALID_ARGUMENT', `name one module for each service: ${details}`);
   }
   const scratch = scratchDirectoryOf(call);
   const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };

@@ -120,11 +120,11 @@ type TableOptions = Partial<Pick<EventTable, 'groups' | 'formerNames'>>;
 
 /** @throws RangeError for a type code or id out of range, or a duplicate id. */
 export function eventTable<const R extends EventRows>(
-  facts: { readonly context: string; readonly typeCode: number; readonly property: string },
+  info: { readonly context: string; readonly typeCode: number; readonly property: string },
   rows: R,
   { groups = {}, formerNames = {} }: TableOptions = {},
 ): EventTable<R> {
-  const { context, typeCode } = facts;
+  const { context, typeCode } = info;
   if (!(Number.isInteger(typeCode) && typeCode >= 0 && typeCode <= MAX_EVENT_TYPE_CODE)) {
     throw new RangeError(`event type code out of range: context=${context} typeCode=${typeCode}`);
   }
@@ -139,7 +139,7 @@ export function eventTable<const R extends EventRows>(
     }
     taken.set(id, name);
   }
-  return Object.freeze({ ...facts, rows: Object.freeze(rows), groups, formerNames });
+  return Object.freeze({ ...info, rows: Object.freeze(rows), groups, formerNames });
 }
 
 /** The type id of an event's records in the ring. */

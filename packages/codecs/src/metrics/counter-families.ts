@@ -42,14 +42,14 @@ const FACTORS: Readonly<Record<CounterUnit, { readonly unit: MetricUnit; readonl
 };
 const NO_UNIT = { unit: undefined, factor: 1 } as const;
 
-interface FamilyFacts {
+interface FamilyInfo {
   readonly name: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
   readonly doc: string;
 }
 
-function familyOf({ name, kind, unit, doc }: FamilyFacts): CounterFamily {
+function familyOf({ name, kind, unit, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
   return { nameParts: name.toLowerCase().split('_'), kind, unit: metricUnit, factor, help: doc };
 }

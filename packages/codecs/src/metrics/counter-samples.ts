@@ -114,13 +114,13 @@ function sampleOf(counters: CountersReader, id: number, own: OwnFamilies): Count
   return { family, value, counterId: id, typeId, label, labels };
 }
 
-interface CounterFacts {
+interface CounterInfo {
   readonly typeId: number;
   readonly label: string;
   readonly row: CounterRow | undefined;
 }
 
-function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: CounterFacts): CounterLabels {
+function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: CounterInfo): CounterLabels {
   const registration_id = String(counters.getCounterRegistrationId(id));
   const key = counters.getCounterKey(id);
   switch (row?.key) {

@@ -59,9 +59,9 @@ export const MAX_STAMPS_LENGTH = 8 * STAMP_LENGTH;
 const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
-/** @param facts name the format, and where it was found. */
-export function tooNew(facts: string): AeronError {
-  return new AeronError('FORMAT_TOO_NEW', `a newer release has written this: ${facts}. Install that release here`);
+/** @param details name the format, and where it was found. */
+export function tooNew(details: string): AeronError {
+  return new AeronError('FORMAT_TOO_NEW', `a newer release has written this: ${details}. Install that release here`);
 }
 
 /** @param place `name=value`. @returns undefined unless the version is newer than that of this release. */

@@ -26,13 +26,13 @@ export function idleStrategySetting<const D extends string | undefined>(
   defaultName: D,
   thread: string,
 ): Setting<undefined extends D ? string | undefined : string, string> {
-  const facts = {
+  const info = {
     property,
     check: (name: string) =>
       idleStrategyAlias(name) === undefined ? `expected one of ${IDLE_STRATEGY_ALIASES.join(', ')}` : undefined,
     doc: `What ${thread} does when there is no work: ${IDLE_STRATEGY_ALIASES.join(', ')}.`,
   };
-  const setting = defaultName === undefined ? text(facts) : text({ ...facts, default: defaultName });
+  const setting = defaultName === undefined ? text(info) : text({ ...info, default: defaultName });
   return setting as Setting<undefined extends D ? string | undefined : string, string>;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates
- * a `Setting` from its facts. It throws if the default is invalid, so a mistake shows as soon as the module is loaded.
+ * a `Setting` from its properties. It throws if the default is invalid, so a mistake shows as soon as the module is
+ * loaded.
  */
 import {
   DURATION_FORMS,
@@ -12,14 +13,14 @@ import {
   parseSize,
   SIZE_FORMS,
 } from '@aeron/base/internal';
-import type { Parsed, Setting, SettingFacts } from './settings.ts';
+import type { Parsed, Setting, SettingInfo } from './settings.ts';
 
-interface Facts<D> extends SettingFacts {
+interface Info<D> extends SettingInfo {
   /** In the format that users write. Without a default, the setting is unset. */
   readonly default?: D;
 }
 
-interface QuantityFacts extends Facts<string> {
+interface QuantityInfo extends Info<string> {
   readonly min?: string;
   readonly max?: string;
   /** A further check. Returns what is wrong, or undefined. */
@@ -44,12 +45,12 @@ export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I>
 }
 
 /** A duration in ns. Options: ns as a number, or a text such as `'500ms'`. */
-export function duration<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
-  return quantity(facts, parseDurationNs, {
+export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+  return quantity(info, parseDurationNs, {
     kind: 'duration',
     expected: DURATION_FORMS,
     format: formatDurationNs,
-    ...readBounds(facts, parseDurationNs),
+    ...readBounds(info, parseDurationNs),
   });
 }
 
@@ -57,41 +58,41 @@ export function duration<const S extends QuantityFacts>(facts: S): Setting<Unles
  * A duration in ms, for the few settings that the reference counts in ms. Options: ms as a number, or a text such as
  * `'10s'`.
  */
-export function durationInMs<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
-  const setting = quantity(facts, parseDurationMs, {
+export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+  const setting = quantity(info, parseDurationMs, {
     kind: 'duration',
     expected: `${DURATION_FORMS}, or a number of ms`,
     format: String, // the reference reads only this form
-    ...readBounds(facts, parseDurationMs),
+    ...readBounds(info, parseDurationMs),
   });
-  return Object.freeze({ ...setting, defaultText: facts.default });
+  return Object.freeze({ ...setting, defaultText: info.default });
 }
 
 /** A number of bytes. Options: a number, or a text such as `'64k'`. */
-export function size<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
-  return quantity(facts, parseSize, {
+export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
+  return quantity(info, parseSize, {
     kind: 'size',
     expected: SIZE_FORMS,
     format: formatSize,
-    ...readBounds(facts, parseSize),
+    ...readBounds(info, parseSize),
   });
 }
 
-interface IntegerFacts extends Facts<number> {
+interface IntegerInfo extends Info<number> {
   readonly min?: number;
   readonly max?: number;
   readonly check?: (value: number) => string | undefined;
 }
 
 /** A whole number. It can be negative if `min` allows it. */
-export function integer<const S extends IntegerFacts>(facts: S): Setting<Unless<S, number>, number> {
-  return quantity(facts, parseInteger, {
+export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
+  return quantity(info, parseInteger, {
     kind: 'integer',
     expected: 'a whole number',
     format: String,
-    min: facts.min ?? Number.MIN_SAFE_INTEGER,
-    max: facts.max ?? Number.MAX_SAFE_INTEGER,
-    bounds: boundsText(facts.min, facts.max),
+    min: info.min ?? Number.MIN_SAFE_INTEGER,
+    max: info.max ?? Number.MAX_SAFE_INTEGER,
+    bounds: boundsText(info.min, info.max),
   });
 }
 
@@ -101,17 +102,17 @@ function parseInteger(text: string): number | undefined {
 }
 
 /** A number with an optional fraction. */
-export function decimal<const S extends IntegerFacts>(facts: S): Setting<Unless<S, number>, number> {
-  const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, check } = facts;
+export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
+  const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, check } = info;
   const bounded = (value: number): Parsed<number> => {
     const isWithin = value >= min && value <= max;
     const problem = isWithin ? check?.(value) : value < min ? `less than ${min}` : `more than ${max}`;
     return problem === undefined ? { value } : { problem };
   };
   const expected = { problem: 'expected a number such as 0.5' };
-  return define(facts, {
+  return define(info, {
     kind: 'decimal',
-    bounds: boundsText(facts.min, facts.max),
+    bounds: boundsText(info.min, info.max),
     parse: (input) => (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(input) ? bounded(Number(input)) : expected),
     accept: (option: unknown) => (typeof option === 'number' && Number.isFinite(option) ? bounded(option) : expected),
     format: String,
@@ -119,14 +120,14 @@ export function decimal<const S extends IntegerFacts>(facts: S): Setting<Unless<
 }
 
 /** A number with all 64 bits, such as a tag. Options: a bigint, or a whole number. */
-export function int64<const S extends Facts<bigint>>(facts: S): Setting<Unless<S, bigint>, bigint | number> {
+export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, bigint>, bigint | number> {
   const parse = (text: string): Parsed<bigint> => {
     const value = /^[+-]?\d+$/.test(text) ? BigInt(text.replace('+', '')) : undefined;
     return value !== undefined && BigInt.asIntN(64, value) === value
       ? { value }
       : { problem: 'expected a whole number of at most 64 bits' };
   };
-  return define(facts, {
+  return define(info, {
     kind: 'int64',
     bounds: '',
     parse,
@@ -148,8 +149,8 @@ const BOOLEAN_TEXTS: ReadonlyMap<string, boolean> = new Map([
 ]);
 
 /** True or false. As text also `1`, `on`, `0` and `off`, as in the C driver. */
-export function boolean<const S extends Facts<boolean>>(facts: S): Setting<Unless<S, boolean>, boolean> {
-  return define(facts, {
+export function boolean<const S extends Info<boolean>>(info: S): Setting<Unless<S, boolean>, boolean> {
+  return define(info, {
     kind: 'boolean',
     bounds: '',
     parse: (text) => {
@@ -162,46 +163,46 @@ export function boolean<const S extends Facts<boolean>>(facts: S): Setting<Unles
   });
 }
 
-interface TextFacts extends Facts<string> {
+interface TextInfo extends Info<string> {
   readonly maxLength?: number;
   readonly check?: (value: string) => string | undefined;
 }
 
 /** A text. */
-export function text<const S extends TextFacts>(facts: S): Setting<Unless<S, string>, string> {
-  const { maxLength = Number.POSITIVE_INFINITY, check } = facts;
+export function text<const S extends TextInfo>(info: S): Setting<Unless<S, string>, string> {
+  const { maxLength = Number.POSITIVE_INFINITY, check } = info;
   const parse = (value: string): Parsed<string> => {
     const problem = value.length > maxLength ? `longer than ${maxLength} characters` : check?.(value);
     return problem === undefined ? { value } : { problem };
   };
-  return define(facts, {
+  return define(info, {
     kind: 'text',
-    bounds: facts.maxLength === undefined ? '' : `at most ${maxLength} characters`,
+    bounds: info.maxLength === undefined ? '' : `at most ${maxLength} characters`,
     parse,
     accept: (option: unknown) => (typeof option === 'string' ? parse(option) : { problem: 'expected a text' }),
     format: String,
   });
 }
 
-interface ChoiceFacts<C extends string> extends Facts<C> {
+interface ChoiceInfo<C extends string> extends Info<C> {
   /** Other accepted spellings, such as the reference's class names. */
   readonly aliases?: Readonly<Record<string, C>>;
 }
 
 /** One of several words. Case does not matter. */
-export function choice<const C extends string, const S extends ChoiceFacts<C>>(
+export function choice<const C extends string, const S extends ChoiceInfo<C>>(
   choices: readonly C[],
-  facts: S & ChoiceFacts<C>,
+  info: S & ChoiceInfo<C>,
 ): Setting<Unless<S, C>, C> {
   const spellings = new Map<string, C>(choices.map((word) => [word.toLowerCase(), word]));
-  for (const [alias, word] of Object.entries(facts.aliases ?? {})) {
+  for (const [alias, word] of Object.entries(info.aliases ?? {})) {
     spellings.set(alias.toLowerCase(), word);
   }
   const parse = (input: string): Parsed<C> => {
     const value = spellings.get(input.toLowerCase());
     return value === undefined ? { problem: `expected one of ${choices.join(', ')}` } : { value };
   };
-  return define<S, C, C>(facts, {
+  return define<S, C, C>(info, {
     kind: 'choice',
     bounds: choices.join(', '),
     parse,
@@ -211,9 +212,7 @@ export function choice<const C extends string, const S extends ChoiceFacts<C>>(
 }
 
 /** A list of texts, separated by commas. */
-export function list<const S extends Facts<string>>(
-  facts: S,
-): Setting<Unless<S, readonly string[]>, readonly string[]> {
+export function list<const S extends Info<string>>(info: S): Setting<Unless<S, readonly string[]>, readonly string[]> {
   const parse = (input: string): Parsed<readonly string[]> => ({
     value: Object.freeze(
       input
@@ -224,7 +223,7 @@ export function list<const S extends Facts<string>>(
   });
   const isTexts = (option: unknown): option is readonly string[] =>
     Array.isArray(option) && option.every((part) => typeof part === 'string');
-  return define<S, readonly string[], readonly string[]>(facts, {
+  return define<S, readonly string[], readonly string[]>(info, {
     kind: 'list',
     bounds: '',
     parse,
@@ -244,12 +243,12 @@ interface Quantity {
   format(value: number): string;
 }
 
-interface NumberFacts extends Facts<string | number> {
+interface NumberInfo extends Info<string | number> {
   readonly check?: (value: number) => string | undefined;
 }
 
-function quantity<const S extends NumberFacts>(
-  facts: S,
+function quantity<const S extends NumberInfo>(
+  info: S,
   read: (text: string) => number | undefined,
   { kind, expected, min, max, bounds, format }: Quantity,
 ): Setting<Unless<S, number>, number> {
@@ -257,10 +256,10 @@ function quantity<const S extends NumberFacts>(
     if (!(value >= min && value <= max)) {
       return { problem: value < min ? `less than ${format(min)}` : `more than ${format(max)}` };
     }
-    const problem = facts.check?.(value);
+    const problem = info.check?.(value);
     return problem === undefined ? { value } : { problem };
   };
-  return define(facts, {
+  return define(info, {
     kind,
     bounds,
     parse: (input) => {
@@ -273,11 +272,11 @@ function quantity<const S extends NumberFacts>(
   });
 }
 
-function readBounds(facts: QuantityFacts, read: (text: string) => number | undefined) {
+function readBounds(info: QuantityInfo, read: (text: string) => number | undefined) {
   return {
-    min: facts.min === undefined ? 0 : (read(facts.min) ?? Number.NaN),
-    max: facts.max === undefined ? Number.POSITIVE_INFINITY : (read(facts.max) ?? Number.NaN),
-    bounds: boundsText(facts.min, facts.max),
+    min: info.min === undefined ? 0 : (read(info.min) ?? Number.NaN),
+    max: info.max === undefined ? Number.POSITIVE_INFINITY : (read(info.max) ?? Number.NaN),
+    bounds: boundsText(info.min, info.max),
   };
 }
 
@@ -293,9 +292,9 @@ interface Behaviour<V> {
   format(value: V): string;
 }
 
-function define<const S extends Facts<unknown>, V, I>(facts: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
-  const { property, environment, uriParameter, debugFactor, isBasic, doc } = facts;
-  const given: unknown = facts.default;
+function define<const S extends Info<unknown>, V, I>(info: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
+  const { property, environment, uriParameter, debugFactor, isBasic, doc } = info;
+  const given: unknown = info.default;
   const initial = given === undefined ? undefined : fromEither(behaviour, given);
   if (initial?.problem !== undefined) {
     throw new TypeError(`invalid default of a setting: ${property}=${String(given)}: ${initial.problem}`);

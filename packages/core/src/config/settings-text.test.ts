@@ -59,8 +59,8 @@ describe('the text of a settings table', () => {
 });
 
 describe('an ignored setting', () => {
-  const facts = { property: 'aeron.ticks', min: 2, doc: 'Ticks of the wheel.' };
-  const wheel = settingsTable({ ticks: ignored(integer(facts), 'there is no wheel') });
+  const info = { property: 'aeron.ticks', min: 2, doc: 'Ticks of the wheel.' };
+  const wheel = settingsTable({ ticks: ignored(integer(info), 'there is no wheel') });
   const noticesFor = (properties: Record<string, string>) =>
     ignoredSettingNotices(wheel, resolveSettings(wheel, { properties }));
 
@@ -79,6 +79,6 @@ describe('an ignored setting', () => {
   });
 
   it('has no default, which would be reported at each start', () => {
-    expect(() => ignored(integer({ ...facts, default: 128 }), 'there is no wheel')).toThrow('must have no default');
+    expect(() => ignored(integer({ ...info, default: 128 }), 'there is no wheel')).toThrow('must have no default');
   });
 });

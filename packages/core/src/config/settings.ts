@@ -4,8 +4,8 @@
  * (ADR 0004). The kinds of rows are in setting-kinds.ts.
  */
 
-/** The facts about a setting that do not depend on its kind. */
-export interface SettingFacts {
+/** The properties of a setting that do not depend on its kind. */
+export interface SettingInfo {
   /** The reference's property name, such as `aeron.timer.interval`. Absent if the setting can only be an option. */
   readonly property?: string;
   /** Environment variable, if it does not follow from the property (upper case, `.` replaced by `_`). */
@@ -29,7 +29,7 @@ export interface SettingFacts {
  * @typeParam V type in the resolved configuration.
  * @typeParam I type of the option. A text is always accepted, too.
  */
-export interface Setting<V, I = V> extends SettingFacts {
+export interface Setting<V, I = V> extends SettingInfo {
   /** Name of the kind, for the documentation. */
   readonly kind: string;
   /** The default in the format that users write; undefined if there is none. */
@@ -111,7 +111,7 @@ export function joinSettings<const T extends readonly SettingsTable[]>(...tables
 }
 
 /** Returns the environment variable of a setting; undefined if the setting can only be an option. */
-export function environmentName(row: SettingFacts): string | undefined {
+export function environmentName(row: SettingInfo): string | undefined {
   return row.environment ?? (row.property === undefined ? undefined : environmentNameOf(row.property));
 }
 

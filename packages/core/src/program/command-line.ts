@@ -16,7 +16,7 @@ import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';
 import type { Setting, SettingsConfig, SettingsOptions, SettingsTable } from '../config/settings.ts';
 import { helpText } from '../config/settings-text.ts';
-import { type CommandFacts, commandsText } from './commands.ts';
+import { type CommandInfo, commandsText } from './commands.ts';
 import { EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
 import { usageErrorText } from './program-process.ts';
 import { type ProgramSettings, setProperty } from './program-settings.ts';
@@ -33,7 +33,7 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
   /** The help text lists them by task. `findCommand` checks the one that the user has chosen. */
-  readonly commands?: Readonly<Record<string, CommandFacts>>;
+  readonly commands?: Readonly<Record<string, CommandInfo>>;
   readonly settings?: T;
   /**
    * Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a
@@ -258,10 +258,10 @@ function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefin
     args[index]?.startsWith('-') ? args[0] : undefined,
   ];
   const name = names.find((each) => each !== undefined && Object.hasOwn(commands, each));
-  return name === undefined ? undefined : { name, row: commands[name] as CommandFacts };
+  return name === undefined ? undefined : { name, row: commands[name] as CommandInfo };
 }
 
-function foreignOptions(row: CommandFacts, { command, options }: CreatedCommand): Option[] {
+function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand): Option[] {
   return [
     ...[...options].flatMap(([key, option]) => (row.options?.includes(key) ? [] : option)),
     ...command.options.filter(({ long }) => long === '--json' && row.onlyLogs),

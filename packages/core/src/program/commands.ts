@@ -6,7 +6,7 @@ import { nearestName } from './nearest-name.ts';
 
 const DOC_COLUMN = 32;
 
-export interface CommandFacts {
+export interface CommandInfo {
   /** The task that the command belongs to. It is a heading in the help text. */
   readonly group: string;
   /** `<name>` is required, `[name]` is optional, and `[name...]` takes any number. */
@@ -21,7 +21,7 @@ export interface CommandFacts {
 }
 
 /** Lists the commands by task, in the order of the rows. */
-export function commandsText(commands: Readonly<Record<string, CommandFacts>>): string {
+export function commandsText(commands: Readonly<Record<string, CommandInfo>>): string {
   const rows = Object.entries(commands);
   const linesOf = ([name, { usage = '', doc }]: (typeof rows)[number]): string[] => {
     const head = `  ${name} ${usage}`.trimEnd();
@@ -34,7 +34,7 @@ export function commandsText(commands: Readonly<Record<string, CommandFacts>>): 
 }
 
 /** @throws ConfigurationError if there is no such command, or if it takes another number of arguments. */
-export function findCommand<Row extends CommandFacts>(
+export function findCommand<Row extends CommandInfo>(
   commands: Readonly<Record<string, Row>>,
   name: string,
   args: readonly string[],

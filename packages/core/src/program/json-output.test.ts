@@ -14,7 +14,7 @@ it('prints the texts for people, and leaves out what only scripts need', () => {
   expect(linesOf(false)).toEqual(['pid 7', expect.stringMatching(/^done: /)]);
 });
 
-it('prints the facts with --json, and takes the figures of a sentence as its facts', () => {
+it('prints the details with --json, and takes the figures of a sentence as its details', () => {
   expect(linesOf(true).map((line) => JSON.parse(line))).toEqual([
     { pid: 7, id: '1152921504606846976' },
     { isLeader: true },

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /** The program driver-tool. Implementation: tools/driver-tool.ts. */
-import { type CommandFacts, findCommand, type SettingsConfig } from '@aeron/core/internal';
+import { type CommandInfo, findCommand, type SettingsConfig } from '@aeron/core/internal';
 import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
 import { driverToolSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
@@ -19,7 +19,7 @@ const COMMANDS = {
   },
   pid: { group: 'Inspect', doc: 'Prints only the process id.', options: ['aeronDirectoryName', 'timeoutMs'] },
   terminate: { group: 'Control', doc: 'Asks the driver to end.', options: ['aeronDirectoryName', 'timeoutMs'] },
-} satisfies Record<DriverToolTask, CommandFacts>;
+} satisfies Record<DriverToolTask, CommandInfo>;
 
 void runToolProgram({
   name: 'driver-tool',

@@ -2,7 +2,7 @@
 /** The common part of the command-line tools: shared options and advice for errors. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
-  type CommandFacts,
+  type CommandInfo,
   ConfigurationError,
   durationInMs,
   joinSettings,
@@ -36,7 +36,7 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly name: string;
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
-  readonly commands?: Readonly<Record<string, CommandFacts>>;
+  readonly commands?: Readonly<Record<string, CommandInfo>>;
   /** Settings of this tool, and their options. */
   readonly settings?: T;
   readonly options?: { readonly [K in keyof T['rows']]?: string };

@@ -8,7 +8,7 @@ const NO_CLIENT = -1;
 const MDC = 'aeron:udp?control=127.0.0.1:40200|control-mode=dynamic|fc=min|linger=0';
 
 /** Type id, owner and registration id by the name at the start of the label. */
-function facts(scene: NetworkScene): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
+function info(scene: NetworkScene): Record<string, [typeId: number, ownerId: number, registrationId: number]> {
   const { counters } = scene.driver;
   const found: [string, [number, number, number]][] = [];
   counters.forEachMetadata((counterId, typeId, _key, label) => {
@@ -36,7 +36,7 @@ describe('the counters of the network', () => {
       DRIVER_COUNTERS[name].label,
       [DRIVER_COUNTERS[name].typeId, ownerId, registrationId],
     ];
-    expect(facts(scene)).toEqual({
+    expect(info(scene)).toEqual({
       'client-heartbeat': [11, CLIENT, CLIENT],
       ...Object.fromEntries([
         row('SEND_CHANNEL_STATUS', 0),
@@ -60,7 +60,7 @@ describe('the counters of the network', () => {
     const first = scene.subscription(`${ENDPOINT}|cc=cubic`);
     scene.subscription(`${ENDPOINT}|cc=cubic`, { clientId: other });
     const { correlationId } = scene.image(first.endpointId).spec;
-    const { 'sub-pos': subscriber, ...others } = facts(scene);
+    const { 'sub-pos': subscriber, ...others } = info(scene);
     expect(subscriber).toEqual([4, other, expect.any(Number)]);
     expect(others).toEqual({
       'client-heartbeat': [11, other, other],
@@ -90,14 +90,14 @@ describe('the counters of the network', () => {
   it('of a publication are freed with it, and reused after a delay', () => {
     const scene = new NetworkScene();
     const { registrationId, spec } = scene.publication(MDC);
-    const ids = Object.keys(facts(scene))
+    const ids = Object.keys(info(scene))
       .filter((name) => name !== 'client-heartbeat')
       .map((name) => idOf(scene, name));
     scene.remove('PUBLICATION', registrationId);
     scene.elapse(500);
     const { counters } = scene.driver;
     expect(ids.map((id) => counters.getCounterState(id))).toEqual(ids.map(() => CounterState.RECLAIMED));
-    expect(Object.keys(facts(scene))).toEqual(['client-heartbeat']);
+    expect(Object.keys(info(scene))).toEqual(['client-heartbeat']);
     const early = counters.allocate('early', 1000);
     scene.elapse(1500);
     const late = counters.allocate('late', 1000);
@@ -109,13 +109,13 @@ describe('the counters of the network', () => {
     const scene = new NetworkScene({ imageLivenessTimeoutNs: '1s' });
     const { registrationId, endpointId } = scene.subscription(`${ENDPOINT}|cc=cubic`);
     const { stateIndex } = scene.activeImage(endpointId, { sessionId: SESSION, streamId: STREAM }).spec;
-    expect(Object.keys(facts(scene))).toHaveLength(10);
+    expect(Object.keys(info(scene))).toHaveLength(10);
     scene.remove('SUBSCRIPTION', registrationId);
     for (const image of scene.agents.images) {
       image.isDeactivated = true;
     }
     scene.elapse(5000);
-    expect(Object.keys(facts(scene))).toEqual(['client-heartbeat']);
+    expect(Object.keys(info(scene))).toEqual(['client-heartbeat']);
     expect(scene.image(scene.subscription().endpointId).spec.stateIndex).toBe(stateIndex);
   });
 });

@@ -91,10 +91,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
         return false;
       }
       if (log.discard(start, end) && this.samplePublisherPosition() > start) {
-        const facts = `path=${log.path} position=${this.producers.value} start=${start}`;
+        const details = `path=${log.path} position=${this.producers.value} start=${start}`;
         throw new AeronError(
           'LOG_BUFFER_CORRUPT',
-          `a message was written while its pages were given back: ${facts}: add the publication again, or use sparse=false`,
+          `a message was written while its pages were given back: ${details}: add the publication again, or use sparse=false`,
         );
       }
       return true;

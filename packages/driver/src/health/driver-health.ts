@@ -8,7 +8,7 @@ import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
 
-interface ArchiveFacts {
+interface ArchiveInfo {
   readonly archiveId: bigint;
   readonly archiveDirectoryName: string;
 }
@@ -17,15 +17,15 @@ interface ArchiveFacts {
 export async function answerDriverProbes(
   endpoint: string | undefined,
   aeronDirectoryName: string,
-  archive?: ArchiveFacts,
+  archive?: ArchiveInfo,
 ): Promise<HealthEndpoint | undefined> {
   const module = threadModule('health-thread', '../bin', import.meta.url);
   return endpoint === undefined
     ? undefined
-    : answerProbes({ endpoint, aeronDirectoryName, facts: archive }, module, driverSubject);
+    : answerProbes({ endpoint, aeronDirectoryName, info: archive }, module, driverSubject);
 }
 
-export function driverSubject(archive: ArchiveFacts | undefined): HealthSubject {
+export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {
   if (archive === undefined) {
     return {
       directories: [],

@@ -34,14 +34,14 @@ export interface HealthEndpoint {
   close(): Promise<void>;
 }
 
-/** Plain data. `Facts` tell the thread what it watches. */
-interface HealthPlan<Facts> {
+/** Plain data. `Info` tell the thread what it watches. */
+interface HealthPlan<Info> {
   readonly endpoint: string;
   readonly aeronDirectoryName: string;
-  readonly facts: Facts;
+  readonly info: Info;
 }
 
-interface ThreadData<Facts> extends HealthPlan<Facts> {
+interface ThreadData<Info> extends HealthPlan<Info> {
   /** The time of the last heartbeat, by `process.hrtime`, which all threads share. */
   readonly heartbeatNs: BigInt64Array;
 }
@@ -52,16 +52,16 @@ interface ThreadData<Facts> extends HealthPlan<Facts> {
  * @param module of the thread. It calls `runHealthThread` with the same `subjectOf`.
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
-export async function answerProbes<Facts>(
-  plan: HealthPlan<Facts>,
+export async function answerProbes<Info>(
+  plan: HealthPlan<Info>,
   module: string,
-  subjectOf: (facts: Facts) => HealthSubject,
+  subjectOf: (info: Info) => HealthSubject,
 ): Promise<HealthEndpoint> {
   if (!isModulePresent(module)) {
     console.error(
       `WARNING: the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
     );
-    const server = await serveSubject(plan, subjectOf(plan.facts));
+    const server = await serveSubject(plan, subjectOf(plan.info));
     return { close: async () => server.close() };
   }
   const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
@@ -71,7 +71,7 @@ export async function answerProbes<Facts>(
   const thread = nodePlatform().threads.spawn('aeron-health', module, {
     ...plan,
     heartbeatNs,
-  } satisfies ThreadData<Facts>);
+  } satisfies ThreadData<Info>);
   const close = async (): Promise<void> => {
     clearInterval(timer);
     thread.holdProcess(true);
@@ -94,16 +94,16 @@ export async function answerProbes<Facts>(
 }
 
 /** The whole program of the thread. Its only message is the reason why it can't listen, or null. */
-export async function runHealthThread<Facts>(subjectOf: (facts: Facts) => HealthSubject): Promise<void> {
+export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthSubject): Promise<void> {
   const context = nodeThreadContext();
-  const data = context.data as ThreadData<Facts>;
+  const data = context.data as ThreadData<Info>;
   let server: HealthServer | undefined;
   context.onMessage(() => {
     server?.close();
     context.close();
   });
   try {
-    server = await serveSubject(data, watched(subjectOf(data.facts), data.heartbeatNs));
+    server = await serveSubject(data, watched(subjectOf(data.info), data.heartbeatNs));
     lowerPriority();
     context.post(null);
   } catch (error) {

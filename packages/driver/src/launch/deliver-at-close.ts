@@ -65,10 +65,10 @@ export async function deliverAtClose(
       }
     }
     return Array.from(late, ([{ registrationId, position }, problem]) => {
-      const facts = `registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
+      const details = `registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
       return new AeronError(
         'NOT_DELIVERED',
-        `the driver closes although ${problem}: ${facts}. Raise closeTimeoutNs to wait longer`,
+        `the driver closes although ${problem}: ${details}. Raise closeTimeoutNs to wait longer`,
       );
     });
   } finally {

@@ -221,8 +221,8 @@ async function startIn(
       directory.release(hasStarted);
     } catch (error) {
       // Windows keeps a file while a client maps it. The driver has ended all the same.
-      const facts = `aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.notice('stderr', `WARNING: can't delete: ${facts}: ${toError(error).message}`);
+      const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
+      setup.hooks.notice('stderr', `WARNING: can't delete: ${details}: ${toError(error).message}`);
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

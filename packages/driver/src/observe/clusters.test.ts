@@ -26,8 +26,8 @@ it.each<[Partial<ConsumerState>, string, string[]]>([
   [{ overdueMs: 60_000, idleMs: 0 }, 'working', []],
   [{ overdueMs: HOUR_MS, idleMs: 0 }, 'behind', ['CONSUMER_BEHIND']],
   [{ lagMessages: 0, deadLetterCount: 1 }, 'up to date', ['DEAD_LETTERS']],
-])('a consumer with %j is %s', (facts, state, codes) => {
-  const consumer = { ...CONSUMER, ...facts };
+])('a consumer with %j is %s', (info, state, codes) => {
+  const consumer = { ...CONSUMER, ...info };
   expect(standingOf(consumer).state).toBe(state);
   expect([...diagnoseConsumer(consumer, '0')].map(({ code }) => code)).toEqual(codes);
 });

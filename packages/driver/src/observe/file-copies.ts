@@ -37,7 +37,7 @@ export function copyUsed(file: OpenFile, offset: number, maxLength: number): Ato
   return copyRange(file, offset, Math.min(length, maxLength));
 }
 
-/** For facts that only add detail. Their files can be missing, corrupt, or closed to this user. */
+/** For details that only add detail. Their files can be missing, corrupt, or closed to this user. */
 export function ifReadable<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -6,7 +6,7 @@ import {
   NO_ENTITY_TAG,
   NO_RESPONSE_CORRELATION_ID,
   PROTOTYPE_RESPONSE_CORRELATION_ID,
-  type PublicationFacts,
+  type PublicationInfo,
   type PublicationSettings,
   publicationParams,
 } from './publication-params.ts';
@@ -29,7 +29,7 @@ const SETTINGS: PublicationSettings = {
   untetheredRestingTimeoutNs: 10e9,
 };
 const TAGGED = { sessionId: 77, params: { mtuLength: 4096, termLength: 128 * KIB }, channel: 'aeron:ipc?tags=1,9' };
-const FACTS: PublicationFacts = {
+const INFO: PublicationInfo = {
   streamId: 10,
   findByTag: (tag) => (tag === 9n ? TAGGED : undefined),
   findByTagInMedium: (tag) => (tag === 9n ? TAGGED : undefined),
@@ -44,7 +44,7 @@ function uri(parameters: Record<string, string>): ChannelUri {
 }
 
 const parse = (parameters: Record<string, string>, settings = SETTINGS) =>
-  publicationParams(uri(parameters), settings, FACTS);
+  publicationParams(uri(parameters), settings, INFO);
 
 describe('publicationParams', () => {
   it('uses the settings for parameters that are not in the URI', () => {

@@ -69,7 +69,7 @@ export type PublicationSettings = UntetheredSettings &
 export type TaggedPublication = Omit<SharedPublication, 'start'>;
 
 /** Existing state that the parameters are checked against. */
-export interface PublicationFacts {
+export interface PublicationInfo {
   readonly streamId: number;
   /** Searches the publications of all media. */
   findByTag(entityTag: bigint): TaggedPublication | undefined;
@@ -81,13 +81,13 @@ export interface PublicationFacts {
 export function publicationParams(
   uri: ChannelUri,
   settings: PublicationSettings,
-  facts: PublicationFacts,
+  info: PublicationInfo,
 ): PublicationParams {
   const isIpc = uri.media === 'ipc';
-  checkStreamId(uri, facts.streamId);
-  const entityTag = newEntityTag(uri, facts);
+  checkStreamId(uri, info.streamId);
+  const entityTag = newEntityTag(uri, info);
   const sessionId = uriParameter(uri, 'sessionId');
-  const tagged = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, facts) : undefined;
+  const tagged = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, info) : undefined;
   const termLength =
     sharedLength(uri, 'termLength', tagged?.params.termLength) ??
     (isIpc ? settings.ipcTermBufferLength : settings.publicationTermBufferLength);
@@ -129,7 +129,7 @@ function checkStreamId(uri: ChannelUri, streamId: number): void {
   }
 }
 
-function newEntityTag(uri: ChannelUri, facts: PublicationFacts): bigint {
+function newEntityTag(uri: ChannelUri, info: PublicationInfo): bigint {
   const tag = uriTag(uri, 'entity');
   if (tag === undefined) {
     return NO_ENTITY_TAG;
@@ -137,7 +137,7 @@ function newEntityTag(uri: ChannelUri, facts: PublicationFacts): bigint {
   if (tag === NO_ENTITY_TAG) {
     refuseChannel(uri, `${NO_ENTITY_TAG} tag is reserved`);
   }
-  const existing = facts.findByTag(tag);
+  const existing = info.findByTag(tag);
   return existing === undefined
     ? tag
     : refuseChannel(uri, `${tag} entityTag already in use: existingChannel=${existing.channel}`);
@@ -145,9 +145,9 @@ function newEntityTag(uri: ChannelUri, facts: PublicationFacts): bigint {
 
 const TAG_PREFIX = 'tag:';
 
-function taggedPublication(uri: ChannelUri, sessionId: string, facts: PublicationFacts): TaggedPublication {
+function taggedPublication(uri: ChannelUri, sessionId: string, info: PublicationInfo): TaggedPublication {
   const tag = BigInt(sessionId.slice(TAG_PREFIX.length));
-  const existing = tag === NO_ENTITY_TAG ? undefined : facts.findByTagInMedium(tag);
+  const existing = tag === NO_ENTITY_TAG ? undefined : info.findByTagInMedium(tag);
   return (
     existing ??
     refuseChannel(uri, `no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`)

@@ -126,7 +126,7 @@ export class Initiator {
       dependencies.refuse('refused', `${refusal}: key=${peer} address=${address}`);
       return;
     }
-    const facts = {
+    const info = {
       index: getInt32(datagram, 0),
       remoteIndex: answer.index,
       own,
@@ -137,7 +137,7 @@ export class Initiator {
       renews: link,
       createdMs: dependencies.nowMs,
     };
-    table.establish(table.addSession(facts, response.keys));
+    table.establish(table.addSession(info, response.keys));
   }
 
   onCookie(datagram: Uint8Array): void {
@@ -215,7 +215,7 @@ export class Initiator {
     const start = header(Kind.INITIATION, index);
     const offer = encodeOffer({
       timestamp: dependencies.nextTimestamp(),
-      previousIndex: link.current?.facts.remoteIndex ?? 0,
+      previousIndex: link.current?.info.remoteIndex ?? 0,
       sendsForClients: table.sendsForClients(peer),
       targetHost: hostOf(link.name.address),
       targetPort: link.name.port,

@@ -3,7 +3,7 @@
 import { type DatagramSocket, type SocketAddress, toError } from '@aeron/core/internal';
 import type { SocketPolicy } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
-import { Link, linkName, NEVER, Session, type SessionFacts } from './link.ts';
+import { Link, linkName, NEVER, Session, type SessionInfo } from './link.ts';
 import type { TransportKeys } from './noise.ts';
 import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
@@ -33,7 +33,7 @@ export class LinkTable {
   }
 
   /** Whether a handshake with this peer must warn it: see `Keyring.refusal`. */
-  sendsForClients({ role }: SessionFacts['peer']): boolean {
+  sendsForClients({ role }: SessionInfo['peer']): boolean {
     return this.policy.isPublisher && this.policy.audience === 'clients' && role !== 'client';
   }
 
@@ -54,16 +54,16 @@ export class LinkTable {
     }
   }
 
-  addSession(facts: SessionFacts, keys: TransportKeys): Session {
-    const session = new Session(facts, keys, this.dependencies.createAead);
-    this.sessions.set(facts.index, session);
+  addSession(info: SessionInfo, keys: TransportKeys): Session {
+    const session = new Session(info, keys, this.dependencies.createAead);
+    this.sessions.set(info.index, session);
     return session;
   }
 
   /** Makes a session the one that sends. Call it when the peer has proved that it has the keys. */
   establish(session: Session): Link {
     const { dependencies } = this;
-    const { renews, address, peer, isInitiator, timestamp } = session.facts;
+    const { renews, address, peer, isInitiator, timestamp } = session.info;
     if (timestamp !== undefined) {
       peer.timestamps.confirm(timestamp);
     }
@@ -98,7 +98,7 @@ export class LinkTable {
 
   endSession(session: Session): void {
     const { link } = session;
-    this.sessions.delete(session.facts.index);
+    this.sessions.delete(session.info.index);
     session.close();
     if (link !== undefined) {
       link.sessions = link.sessions.filter((each) => each !== session);
@@ -109,7 +109,7 @@ export class LinkTable {
   /** Ends the sessions that the keys no longer allow. */
   onKeysChanged(): void {
     for (const session of this.sessions.values()) {
-      const { peer, address, renews, peerSendsForClients } = session.facts;
+      const { peer, address, renews, peerSendsForClients } = session.info;
       const host = (session.link ?? renews)?.host ?? hostOf(address.address);
       if (this.dependencies.keyring.refusal(peer, this.policy, [host], peerSendsForClients) !== undefined) {
         this.endSession(session);
@@ -119,7 +119,7 @@ export class LinkTable {
 
   onTick(nowMs: number): void {
     for (const session of this.sessions.values()) {
-      if (nowMs - session.facts.createdMs >= (session.link === undefined ? HANDSHAKE_TIMEOUT_MS : REJECT_AFTER_MS)) {
+      if (nowMs - session.info.createdMs >= (session.link === undefined ? HANDSHAKE_TIMEOUT_MS : REJECT_AFTER_MS)) {
         this.endSession(session);
       }
     }
@@ -147,11 +147,11 @@ export class LinkTable {
       link.isClosed = true;
     }
     for (const session of this.sessions.values()) {
-      const { link, facts } = session;
+      const { link, info } = session;
       // A session without a link has had no data yet, but its initiator may already use it.
       if (link === undefined || link.current === session) {
         session.encryptLast(encrypted);
-        this.send(encrypted, SECURITY_OVERHEAD, (link ?? facts).address);
+        this.send(encrypted, SECURITY_OVERHEAD, (link ?? info).address);
       }
       this.endSession(session);
     }

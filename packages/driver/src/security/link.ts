@@ -84,12 +84,12 @@ export class Link {
     if (current === undefined) {
       return unansweredSinceMs !== NEVER;
     }
-    const { createdMs, isInitiator } = current.facts;
+    const { createdMs, isInitiator } = current.info;
     return (
       (unansweredSinceMs !== NEVER && nowMs - unansweredSinceMs >= SILENCE_MS) ||
       nowMs - createdMs >= (isInitiator ? REKEY_AFTER_MS : RESPONDER_REKEY_AFTER_MS) ||
       current.counter >= REKEY_AFTER_DATAGRAMS ||
-      current.facts.own !== own
+      current.info.own !== own
     );
   }
 
@@ -112,7 +112,7 @@ export function socketAddress(address: string, port: number): SocketAddress {
   return { family: address.includes(':') ? 'IPv6' : 'IPv4', address, port };
 }
 
-export interface SessionFacts {
+export interface SessionInfo {
   /** The numbers by which this socket and the peer find the session. */
   readonly index: number;
   readonly remoteIndex: number;
@@ -131,7 +131,7 @@ export interface SessionFacts {
 
 /** The keys and counters that one handshake has made. */
 export class Session {
-  readonly facts: SessionFacts;
+  readonly info: SessionInfo;
   readonly window = new ReplayWindow();
   readonly decryptor: Aead;
   /** Undefined at a responder until the first data arrives. Only that proves that the initiation was no replay. */
@@ -143,13 +143,13 @@ export class Session {
   readonly #encryptor: Aead;
 
   /** Erases `keys`. */
-  constructor(facts: SessionFacts, keys: TransportKeys, createAead: (key: Uint8Array) => Aead) {
-    this.facts = facts;
+  constructor(info: SessionInfo, keys: TransportKeys, createAead: (key: Uint8Array) => Aead) {
+    this.info = info;
     this.#encryptor = createAead(keys.send);
     this.decryptor = createAead(keys.receive);
     keys.send.fill(0);
     keys.receive.fill(0);
-    facts.peer.sessionCount++;
+    info.peer.sessionCount++;
   }
 
   canEncrypt(count: number): boolean {
@@ -159,7 +159,7 @@ export class Session {
   /** Writes a datagram of `length + SECURITY_OVERHEAD` bytes. Check `canEncrypt` first. */
   encrypt(source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
     const counter = this.counter++;
-    putHeader(target, at, Kind.DATA, this.facts.remoteIndex);
+    putHeader(target, at, Kind.DATA, this.info.remoteIndex);
     putInt32(target, at + COUNTER_OFFSET, counter);
     putInt32(target, at + COUNTER_OFFSET + 4, 0);
     this.#encryptor.encrypt(counter, source, offset, length, target, at + DATA_OFFSET);
@@ -174,7 +174,7 @@ export class Session {
   close(): void {
     this.#encryptor.close();
     this.decryptor.close();
-    this.facts.peer.sessionCount--;
+    this.info.peer.sessionCount--;
   }
 }
 

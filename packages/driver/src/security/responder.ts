@@ -8,7 +8,7 @@ import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
 import type { OwnKey } from './keyring.ts';
 import { RESPONSES_MAX, SESSIONS_PER_KEY } from './limits.ts';
-import { type Link, type Session, type SessionFacts, socketAddress } from './link.ts';
+import { type Link, type Session, type SessionInfo, socketAddress } from './link.ts';
 import type { LinkTable } from './link-table.ts';
 import { type ReceivedInitiation, readInitiation } from './noise.ts';
 import { prologueOf } from './secure-socket-dependencies.ts';
@@ -91,7 +91,7 @@ export class Responder {
     if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
       return false;
     }
-    const origin = sent.session.facts.address;
+    const origin = sent.session.info.address;
     const isSame =
       origin.address === address && origin.port === port && sent.initiation.every((byte, i) => byte === datagram[i]);
     if (isSame) {
@@ -102,7 +102,7 @@ export class Responder {
   }
 
   #isUnconfirmed(session: Session): boolean {
-    return session.link === undefined && this.#table.sessions.get(session.facts.index) === session;
+    return session.link === undefined && this.#table.sessions.get(session.info.index) === session;
   }
 
   #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
@@ -150,8 +150,8 @@ export class Responder {
     }
     const { sendsForClients: peerSendsForClients, timestamp } = offer;
     const createdMs = dependencies.nowMs;
-    const facts = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
-    const session = table.addSession(facts, response.keys);
+    const info = { ...origin, index, peerSendsForClients, isInitiator: false, timestamp, renews, createdMs };
+    const session = table.addSession(info, response.keys);
     const datagram = joined(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
     table.send(datagram, datagram.length, address);
@@ -188,7 +188,7 @@ export class Responder {
     const previous = this.#table.sessions.get(previousIndex);
     const link = previous?.link;
     const isThere = link?.address.address === address.address && link.address.port === address.port;
-    return previous?.facts.peer === peer || isThere ? link : undefined;
+    return previous?.info.peer === peer || isThere ? link : undefined;
   }
 
   /** Whether a client may have come through a published port that nobody has declared. See ADR 276. */
@@ -222,4 +222,4 @@ export class Responder {
   }
 }
 
-type Origin = Pick<SessionFacts, 'own' | 'peer' | 'remoteIndex' | 'address'>;
+type Origin = Pick<SessionInfo, 'own' | 'peer' | 'remoteIndex' | 'address'>;

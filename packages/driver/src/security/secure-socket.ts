@@ -186,13 +186,13 @@ export class SecureSocket implements DatagramSocket {
 
   /** The peer with which the socket has a session. @cold */
   peerAt(address: SocketAddress): Peer | undefined {
-    return this.#linksByTarget.get(address)?.current?.facts.peer;
+    return this.#linksByTarget.get(address)?.current?.info.peer;
   }
 
   /** The name of the key that could read a datagram to this address. Undefined if that would wait for a handshake. */
   keyNameAt(address: SocketAddress): string | undefined {
     const session = this.#linkOf(address).current;
-    return session?.canEncrypt(this.runLimit) ? session.facts.peer.name : undefined;
+    return session?.canEncrypt(this.runLimit) ? session.info.peer.name : undefined;
   }
 
   /** Ends the pause between two attempts at a handshake, because the peer is about to listen. @cold */
@@ -304,7 +304,7 @@ export class SecureSocket implements DatagramSocket {
     window.accept(counter);
     this.#openedCount++;
     const link = session.link ?? this.#table.establish(session);
-    this.sender = session.facts.peer;
+    this.sender = session.info.peer;
     link.unansweredSinceMs = NEVER;
     if (isLatest && session === link.current && (link.address.port !== port || link.address.address !== address)) {
       link.address = socketAddress(address, port);

@@ -152,8 +152,8 @@ async function inspectOldDriver(
     if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
       const isSeen = lastDriver === 'active' || ports.host.isProcessAlive(cnc?.pid ?? 0);
       const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
-      const facts = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
-      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${facts}: ${hint}`);
+      const details = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
+      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${details}: ${hint}`);
     }
     if (cnc !== undefined) {
       saveErrors(ports, config, cnc, notice);

@@ -171,7 +171,7 @@ const B = 0.2;
 const INITIAL_WINDOW_MTUS = 10;
 const RTT_TIMEOUT_MULTIPLE = 4;
 
-/** Settings and facts of the stream. Lengths are in bytes. */
+/** Settings and properties of the stream. Lengths are in bytes. */
 export interface CubicOptions {
   readonly mtuLength: number;
   readonly maxWindowLength: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS, localSocketAddressCounter } from '@aeron/codecs/internal';
 import { type DriverOfTest, ToolHarness } from '../testing/tool-harness.ts';
-import { counterFacts, groupByStream } from './counter-facts.ts';
+import { counterInfo, groupByStream } from './counter-info.ts';
 import { DriverView, heartbeatAgeMs, isDriverGone, takeSnapshot } from './driver-snapshot.ts';
 
 const STREAM = { registrationId: 5, sessionId: -7, streamId: 1001, channel: 'aeron:ipc' };
@@ -26,9 +26,9 @@ describe('a snapshot of a driver', () => {
     driver.counters.free(freed);
     const { counters } = await harness.run(takeSnapshot(harness.call()));
     expect(counters.map((row) => row.id)).toEqual([...Array(46).keys(), id, channel, client, address]);
-    const facts = counters.map(counterFacts);
-    expect(facts[15]).toMatchObject({ typeId: 0, key: { systemCounterId: 15, name: 'ERRORS' } });
-    expect(facts[46]).toEqual({
+    const info = counters.map(counterInfo);
+    expect(info[15]).toMatchObject({ typeId: 0, key: { systemCounterId: 15, name: 'ERRORS' } });
+    expect(info[46]).toEqual({
       id,
       typeId: 1,
       value: 2n ** 40n,
@@ -38,17 +38,17 @@ describe('a snapshot of a driver', () => {
       referenceId: 0,
       key: STREAM,
     });
-    expect(facts[47]).toMatchObject({ status: 'ERRORED', key: { channel: 'aeron:udp?endpoint=a:1' } });
-    expect(facts[48]).toMatchObject({ value: BigInt(harness.platform.clock.epochMs()), key: { clientId: 9 } });
-    expect(facts[49]).toMatchObject({ key: { channelStatusId: channel, localSocketAddress: '' } });
+    expect(info[47]).toMatchObject({ status: 'ERRORED', key: { channel: 'aeron:udp?endpoint=a:1' } });
+    expect(info[48]).toMatchObject({ value: BigInt(harness.platform.clock.epochMs()), key: { clientId: 9 } });
+    expect(info[49]).toMatchObject({ key: { channelStatusId: channel, localSocketAddress: '' } });
   });
 
   it('contains counters of applications, without key fields', async () => {
     const id = driver.counters.allocate('mine', 1001);
     const { counters } = await harness.run(takeSnapshot(harness.call()));
-    const facts = counters.map(counterFacts).find((row) => row['id'] === id);
-    expect(facts).toMatchObject({ typeId: 1001, label: 'mine' });
-    expect(facts).not.toHaveProperty('key');
+    const info = counters.map(counterInfo).find((row) => row['id'] === id);
+    expect(info).toMatchObject({ typeId: 1001, label: 'mine' });
+    expect(info).not.toHaveProperty('key');
   });
 
   it('ignores malformed keys of streams', async () => {

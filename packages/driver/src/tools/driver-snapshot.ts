@@ -9,8 +9,8 @@ import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
 import { type DriverFileCall, goneText, openCncFile } from './driver-files.ts';
 import type { ToolCall, ToolPorts } from './tool-call.ts';
 
-/** The facts in a driver's file at one moment. Times are epoch ms. */
-export interface DriverFacts {
+/** The values in a driver's file at one moment. Times are epoch ms. */
+export interface DriverInfo {
   readonly timestampMs: number;
   /** Path of the command-and-control file. */
   readonly path: string;
@@ -22,7 +22,7 @@ export interface DriverFacts {
   readonly heartbeatMs: number;
 }
 
-export interface DriverSnapshot extends DriverFacts {
+export interface DriverSnapshot extends DriverInfo {
   readonly maxCounterId: number;
   readonly counters: readonly CopiedCounter[];
 }
@@ -52,7 +52,7 @@ export class DriverView {
     const cnc = this.#cnc;
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     return {
-      ...driverFacts(cnc, this.#ports),
+      ...driverInfo(cnc, this.#ports),
       maxCounterId: counters.maxCounterId,
       counters: CounterTable.copyOf(counters).all,
     };
@@ -107,7 +107,7 @@ export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: Dri
   }
 }
 
-export function driverFacts(cnc: CncFile, { clock }: ToolPorts): DriverFacts {
+export function driverInfo(cnc: CncFile, { clock }: ToolPorts): DriverInfo {
   const { path, version: cncVersion, pid, startTimestampMs } = cnc;
   return { timestampMs: clock.epochMs(), path, cncVersion, pid, startTimestampMs, heartbeatMs: heartbeatOf(cnc) };
 }

@@ -58,7 +58,7 @@ describe('driver-tool', () => {
     await expect(alive()).rejects.toMatchObject({ code: 'DRIVER_TIMEOUT' });
   });
 
-  it('shows the facts of a driver that is not running', async () => {
+  it('shows the details of a driver that is not running', async () => {
     driver.toDriver.putConsumerHeartbeatTimeMs(-1);
     const text = await harness.textOf(driverTool(harness.call(), 'describe'));
     expect(text).toContain(`activity: ${formatDateTime(-1)})`);
@@ -70,7 +70,7 @@ describe('driver-tool', () => {
     for (const task of ['pid', 'terminate', 'describe'] as const) {
       answers.push(JSON.parse(await harness.textOf(driverTool(harness.call({ json: true }), task))));
     }
-    const facts = { path: `${TOOL_DIRECTORY}/cnc.dat`, cncVersion: '0.2.0', pid, startTimestampMs };
-    expect(answers).toEqual([{ pid }, { pid, terminationRequested: true }, expect.objectContaining(facts)]);
+    const info = { path: `${TOOL_DIRECTORY}/cnc.dat`, cncVersion: '0.2.0', pid, startTimestampMs };
+    expect(answers).toEqual([{ pid }, { pid, terminationRequested: true }, expect.objectContaining(info)]);
   });
 });

@@ -9,7 +9,7 @@
 import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import { checkDriverLives, openCncFile } from './driver-files.ts';
-import { type DriverFacts, driverFacts } from './driver-snapshot.ts';
+import { type DriverInfo, driverInfo } from './driver-snapshot.ts';
 import { formatDateTime, formatTime, jsonLine } from './text.ts';
 import { type ToolCall, textOf } from './tool-call.ts';
 
@@ -21,26 +21,24 @@ export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
  * INSUFFICIENT_CAPACITY if the buffer for commands is full.
  */
 export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGenerator<string> {
-  const facts = await readFacts(call, task);
+  const info = await readInfo(call, task);
   switch (task) {
     case 'pid':
-      yield call.json ? jsonLine({ pid: facts.pid }) : textOf([String(facts.pid)]);
+      yield call.json ? jsonLine({ pid: info.pid }) : textOf([String(info.pid)]);
       break;
     case 'terminate':
       if (!requestDriverTermination(call.ports, call.directory)) {
-        throw new AeronError('INSUFFICIENT_CAPACITY', `could not send termination request: path=${facts.path}`);
+        throw new AeronError('INSUFFICIENT_CAPACITY', `could not send termination request: path=${info.path}`);
       }
-      yield call.json ? jsonLine({ pid: facts.pid, terminationRequested: true }) : '';
+      yield call.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
       break;
     default:
-      yield call.json
-        ? jsonLine({ ...facts, cncVersion: formatVersion(facts.cncVersion) })
-        : textOf(driverLines(facts));
+      yield call.json ? jsonLine({ ...info, cncVersion: formatVersion(info.cncVersion) }) : textOf(driverLines(info));
   }
 }
 
 /** Path, process id and times. */
-function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverFacts): string[] {
+function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverInfo): string[] {
   const times = `start: ${formatDateTime(startTimestampMs)}, activity: ${formatDateTime(heartbeatMs)}`;
   return [
     `Command \`n Control file: ${path}`,
@@ -49,13 +47,13 @@ function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, hea
   ];
 }
 
-async function readFacts(call: ToolCall, task: DriverToolTask): Promise<DriverFacts> {
+async function readInfo(call: ToolCall, task: DriverToolTask): Promise<DriverInfo> {
   const cnc = await openCncFile(call);
   try {
     if (task === 'terminate' || task === 'alive') {
       checkDriverLives(call.ports, cnc);
     }
-    return driverFacts(cnc, call.ports);
+    return driverInfo(cnc, call.ports);
   } finally {
     cnc.close();
   }

@@ -4,7 +4,7 @@
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
 import { filtered, type StatOptions } from './aeron-stat.ts';
-import { isErroredChannel } from './counter-facts.ts';
+import { isErroredChannel } from './counter-info.ts';
 import { pause } from './driver-files.ts';
 import { type DriverSnapshot, DriverView, isDriverGone } from './driver-snapshot.ts';
 import { type CounterFilter, counterIdWidth, counterLine, filterText, RULE_LENGTH, statHeader } from './stat-text.ts';

@@ -142,10 +142,10 @@ describe('log-inspector', () => {
     const { harness, publication } = harnessWithLog('ABC');
     locateTail(publication);
     claimFrame(publication, 40);
-    const [facts, ...frames] = (await inspect(harness, {}, true))
+    const [info, ...frames] = (await inspect(harness, {}, true))
       .filter((line) => line !== '')
       .map((line) => JSON.parse(line));
-    expect(facts).toMatchObject({
+    expect(info).toMatchObject({
       path: PATH,
       isConnected: false,
       initialTermId: 7,

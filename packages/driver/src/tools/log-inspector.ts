@@ -41,9 +41,9 @@ export interface InspectOptions {
 export function* inspectLog({ ports, json, signal }: ToolCall, options: InspectOptions): Generator<string> {
   const log = LogBuffers.map(ports.mapper, options.path, 'read-only');
   try {
-    const facts = logFacts(log);
-    yield json ? jsonLine(logDocument(options.path, facts)) : textOf(titleLines(options.path, ports.clock.epochMs()));
-    yield json ? '' : textOf(factLines(facts, options.skipDefaultHeader));
+    const info = logInfo(log);
+    yield json ? jsonLine(logDocument(options.path, info)) : textOf(titleLines(options.path, ports.clock.epochMs()));
+    yield json ? '' : textOf(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
       yield json ? '' : textOf(['', RULE, `Index ${index} Term Data`, '']);
       for (const place of framesOf(term, options.scanOverZeroes)) {
@@ -63,24 +63,24 @@ function titleLines(path: string, nowMs: number): string[] {
 }
 
 /** The metadata of a log. */
-function factLines(facts: LogFacts, skipDefaultHeader: boolean): string[] {
+function infoLines(info: LogInfo, skipDefaultHeader: boolean): string[] {
   return [
-    `   Is connected: ${facts.isConnected}`,
-    `Initial term id: ${facts.initialTermId}`,
-    `     Term count: ${facts.termCount}`,
-    `   Active index: ${facts.activeIndex}`,
-    `    Term length: ${facts.termLength}`,
-    `     MTU length: ${facts.mtuLength}`,
-    `      Page size: ${facts.pageSize}`,
-    `   EOS position: ${facts.endOfStreamPosition}`,
+    `   Is connected: ${info.isConnected}`,
+    `Initial term id: ${info.initialTermId}`,
+    `     Term count: ${info.termCount}`,
+    `   Active index: ${info.activeIndex}`,
+    `    Term length: ${info.termLength}`,
+    `     MTU length: ${info.mtuLength}`,
+    `      Page size: ${info.pageSize}`,
+    `   EOS position: ${info.endOfStreamPosition}`,
     '',
-    ...(skipDefaultHeader ? [] : [`default ${headerText(facts.defaultHeader)}`]),
+    ...(skipDefaultHeader ? [] : [`default ${headerText(info.defaultHeader)}`]),
     '',
-    ...facts.tails.map(tailLine),
+    ...info.tails.map(tailLine),
   ];
 }
 
-function tailLine({ termOffset, termId, rawTail, position }: TailFacts, index: number): string {
+function tailLine({ termOffset, termId, rawTail, position }: TailInfo, index: number): string {
   return `Index ${index} Term Meta Data termOffset=${termOffset} termId=${termId} rawTail=${rawTail} position=${position}`;
 }
 
@@ -110,8 +110,8 @@ function bodyOf({ header, bodyOffset, bodyLength }: FramePlace, options: Inspect
   return bodyText(header.buffer, bodyOffset, length, options.format, options.visible);
 }
 
-function logDocument(path: string, { defaultHeader, ...facts }: LogFacts): object {
-  return { path, ...facts, defaultHeader: headerFacts(defaultHeader) };
+function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object {
+  return { path, ...info, defaultHeader: headerInfo(defaultHeader) };
 }
 
 /** Only frames, without gaps. */
@@ -119,11 +119,11 @@ function* frameDocument(partition: number, place: FramePlace, options: InspectOp
   if (place.kind === 'frame' || place.header.frameLength < 0) {
     const isComplete = place.kind === 'frame';
     const body = isComplete ? [...bodyOf(place, { ...options, visible: false })].join('') : undefined;
-    yield jsonLine({ partition, offset: place.offset, ...headerFacts(place.header), isComplete, body });
+    yield jsonLine({ partition, offset: place.offset, ...headerInfo(place.header), isComplete, body });
   }
 }
 
-function headerFacts(header: DataHeaderFlyweight): object {
+function headerInfo(header: DataHeaderFlyweight): object {
   const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
   return {
     frameLength,
@@ -173,7 +173,7 @@ export function* bodyText(
 // Reads the metadata of a log.
 
 /** A decoded tail counter. */
-export interface TailFacts {
+export interface TailInfo {
   /** Can exceed the term length. */
   readonly termOffset: number;
   readonly termId: number;
@@ -182,7 +182,7 @@ export interface TailFacts {
   readonly position: number;
 }
 
-export interface LogFacts {
+export interface LogInfo {
   readonly isConnected: boolean;
   readonly initialTermId: number;
   readonly termCount: number;
@@ -194,11 +194,11 @@ export interface LogFacts {
   readonly endOfStreamPosition: bigint;
   readonly defaultHeader: DataHeaderFlyweight;
   /** One per partition. */
-  readonly tails: readonly TailFacts[];
+  readonly tails: readonly TailInfo[];
 }
 
 /** Reads the current metadata. */
-function logFacts(log: LogBuffers): LogFacts {
+function logInfo(log: LogBuffers): LogInfo {
   const { metadata, termLength, mtuLength, pageSize, initialTermId } = log;
   const termCount = activeTermCount(metadata);
   return {
@@ -211,11 +211,11 @@ function logFacts(log: LogBuffers): LogFacts {
     pageSize,
     endOfStreamPosition: metadata.getBigInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET),
     defaultHeader: new DataHeaderFlyweight().wrap(metadata, LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET),
-    tails: log.terms.map((_, index) => tailFacts(log, index)),
+    tails: log.terms.map((_, index) => tailInfo(log, index)),
   };
 }
 
-function tailFacts({ metadata, termLength, initialTermId }: LogBuffers, index: number): TailFacts {
+function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: number): TailInfo {
   const tail = new RawTail().read(metadata, index);
   const { termId, claimedLength } = tail;
   return {

@@ -9,7 +9,7 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
 } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
-import { CHANNEL_STATUS_TYPE_IDS, counterFacts } from './counter-facts.ts';
+import { CHANNEL_STATUS_TYPE_IDS, counterInfo } from './counter-info.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from './driver-snapshot.ts';
 import { digitCount, formatTime, groupDigits, printable } from './text.ts';
 
@@ -55,7 +55,7 @@ export function statDocument(snapshot: DriverSnapshot): object {
     startTimestampMs,
     heartbeatMs,
     heartbeatAgeMs: heartbeatAgeMs(snapshot),
-    counters: counters.map(counterFacts),
+    counters: counters.map(counterInfo),
   };
 }
 

@@ -3,7 +3,7 @@
 
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
-import { groupByStream, type StreamCounter } from './counter-facts.ts';
+import { groupByStream, type StreamCounter } from './counter-info.ts';
 import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
 import { jsonLine, printable } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';

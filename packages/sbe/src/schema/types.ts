@@ -205,11 +205,11 @@ export class Types {
   }
 
   #single({ encoding, nullValue }: Primitive): ResolvedType {
-    const facts = { length: lengthOf(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
+    const info = { length: lengthOf(encoding), doc: '', range: { ...limitsOf(encoding), nullValue } };
     if (this.#isBigint(encoding)) {
-      return { ...facts, type: { kind: 'bigint', encoding, withNumber: true } };
+      return { ...info, type: { kind: 'bigint', encoding, withNumber: true } };
     }
-    return { ...facts, type: encoding === 'char' ? { kind: 'char' } : { kind: 'number', encoding, withExact: false } };
+    return { ...info, type: encoding === 'char' ? { kind: 'char' } : { kind: 'number', encoding, withExact: false } };
   }
 
   #several(element: Element, primitive: Primitive, count: number): FieldType {
@@ -241,7 +241,7 @@ export class Types {
       statedNull(encodingType, primitive, this.warn) ??
       primitive.nullValue;
     const isOptional = (element.get('presence') ?? encodingType.get('presence')) === 'optional';
-    const facts = { length: lengthOf(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
+    const info = { length: lengthOf(encoding), doc, isOptional, range: { ...limitsOf(encoding), nullValue } };
     const rows = lastOfEachName(
       element.childrenOf(['validValue'], this.warn).map((child) => enumValueOf(child, encoding)),
     );
@@ -249,14 +249,14 @@ export class Types {
       const values = new Map(
         rows.map(({ name, value }) => [name, { value: `${value === '1'}`, type: 'boolean', json: value === '1' }]),
       );
-      return { ...facts, type: { kind: 'boolean', encoding }, values };
+      return { ...info, type: { kind: 'boolean', encoding }, values };
     }
     const named = this.nameOf(element, owner);
     const values = new Map(
       rows.map(({ name }) => [name, { value: `${named.name}.${name}`, type: named.name, json: name }]),
     );
     this.definitions.push({ kind: 'sbe-enum', ...named, doc, encoding, values: rows });
-    return { ...facts, type: { kind: 'enum', encoding, name: named.name, isOpen: false }, values };
+    return { ...info, type: { kind: 'enum', encoding, name: named.name, isOpen: false }, values };
   }
 
   #flagSet(element: Element, named: Named): ResolvedType {

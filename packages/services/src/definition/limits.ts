@@ -32,9 +32,9 @@ const DISK_LIMIT_NAMES = ['eventDiskLength', 'topicDiskLength', 'deadLetterDiskL
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
 /**
- * The replicated facts from which the limits follow. The sizes are those of the leader when the first version began.
+ * The replicated values from which the limits follow. The sizes are those of the leader when the first version began.
  */
-export interface LimitFacts {
+export interface LimitInfo {
   readonly heapLength: number;
   readonly diskLength: number;
   readonly reserveLength: number;
@@ -46,17 +46,17 @@ export interface RulesInForce extends Rules {
   readonly anonymousDiskLength: number;
 }
 
-export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce {
+export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
   const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
-    facts.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
+    info.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
-  const onDisk = snapshotBounds(facts);
+  const onDisk = snapshotBounds(info);
   for (const name of MEMORY_LIMIT_NAMES) {
     limits[name] =
-      chosen(name) ?? Math.floor(Math.min(limits[name], facts.heapLength * HEAP_SHARES[name], onDisk[name]));
+      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapLength * HEAP_SHARES[name], onDisk[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
-    limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(facts) }[name]);
+    limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
   }
   return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
 }
@@ -65,7 +65,7 @@ export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce
  * Each snapshot has the keys, the answers and the held messages of all callers, so they must fit a small disk. Answers
  * and held messages still grow at a full disk, so they must also fit the reserve. The service itself bounds its tables.
  */
-export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitFacts, 'diskLength' | 'reserveLength'>) {
+export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitInfo, 'diskLength' | 'reserveLength'>) {
   const ofDisk = Math.floor(diskLength * SNAPSHOT_DISK_SHARE);
   const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveLength * SNAPSHOT_RESERVE_SHARE)));
   return {
@@ -80,7 +80,7 @@ export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitFacts, '
  * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
  * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
  */
-function defaultDiskLimits({ diskLength, reserveLength }: LimitFacts): Omit<DiskLimits, 'eventDiskLength'> {
+function defaultDiskLimits({ diskLength, reserveLength }: LimitInfo): Omit<DiskLimits, 'eventDiskLength'> {
   const keptLength = Math.min(reserveLength, (3 / 4) * diskLength);
   return { topicDiskLength: (diskLength - keptLength) / 3, deadLetterDiskLength: keptLength / 4 };
 }
@@ -119,7 +119,7 @@ export function heapProblem(rules: Rules, heapLength: number): string | undefine
   if (length <= heapLength) {
     return undefined;
   }
-  const facts = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
+  const details = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
   const advice = `Start it with ${option} and enough memory for that, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
-  return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${facts}. ${advice}`;
+  return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${details}. ${advice}`;
 }

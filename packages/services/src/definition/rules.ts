@@ -159,11 +159,14 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
   );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
-    const facts = `table=${tableName} index=${name} fields=${spec.fields}`;
-    check(isName(name) && !indexes.has(name), `each index of a table needs a name of its own: ${facts}`);
-    check(Array.isArray(spec.fields) && spec.fields.every(isName), `expected a list of names of fields: ${facts}`);
+    const details = `table=${tableName} index=${name} fields=${spec.fields}`;
+    check(isName(name) && !indexes.has(name), `each index of a table needs a name of its own: ${details}`);
+    check(Array.isArray(spec.fields) && spec.fields.every(isName), `expected a list of names of fields: ${details}`);
     const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
-    check(count > 0 && count === spec.fields.length, `an index needs at least one field, and each only once: ${facts}`);
+    check(
+      count > 0 && count === spec.fields.length,
+      `an index needs at least one field, and each only once: ${details}`,
+    );
     indexes.set(name, spec);
   }
   return [tableName, indexes];

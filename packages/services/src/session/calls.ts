@@ -316,8 +316,8 @@ export class Calls {
       .pass(answered)
       .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
     if (answer instanceof Uint8Array) {
-      const facts = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
-      const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
+      const details = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
+      const text = `the answer is not that of a typed service: ${details}. Check that peers names the right cluster`;
       throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
     }
     return resultOf(what, answer, 'not-applied');

@@ -197,17 +197,17 @@ class Feeder {
     const { topic, consumer } = this.#named;
     const { code, outcome } = error;
     const { offset } = message;
-    const facts = `topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
+    const details = `topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
     // An error with a cause is one of the connection.
     if ([...PASSING_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
       throw error;
     }
     if (!isRefusalByService(code)) {
       const advice = `Remove the cause, or pass over the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
-      const text = `the feed stops at a message for which the command can't run: ${facts}. ${advice}`;
+      const text = `the feed stops at a message for which the command can't run: ${details}. ${advice}`;
       throw new CallError(code, text, { outcome, data: { offset }, cause: error });
     }
-    const { onRefused = () => this.#warn(`the command has refused a message, which is done: ${facts}`, error) } =
+    const { onRefused = () => this.#warn(`the command has refused a message, which is done: ${details}`, error) } =
       this.#plan;
     try {
       await onRefused(error, message);
@@ -229,10 +229,10 @@ class Feeder {
     }
     if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
-      const facts = `topic=${topic} consumer=${consumer} code=${error.code}`;
+      const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
       // The advice in the text of that error is for loops that end.
       const reason = error.code === 'HISTORY_CHANGED' ? 'the cluster was restored' : error.message;
-      this.#warn(`the feed was interrupted, and tries again from the cluster's position: ${facts}: ${reason}`, error);
+      this.#warn(`the feed was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {

@@ -27,7 +27,7 @@ const LONE_SURROGATE = /\p{Cs}/u;
 const RAW_VALUE = 'value, which was published as bytes';
 
 /** What every message has besides its contents. */
-export interface MessageFacts {
+export interface MessageInfo {
   /** Counts the messages of the topic from 0 on, without gaps. */
   readonly offset: number;
   /** When the leader has received it, in ms since 1970. It never decreases within a topic. */
@@ -46,7 +46,7 @@ export interface Contents<Value> {
 }
 
 /** A message as a loop gets it. */
-export type Stored<Body> = MessageFacts &
+export type Stored<Body> = MessageInfo &
   Body & {
     /** The place behind this message. Store it with the effect of the message, to go on there. */
     readonly checkpoint: string;
@@ -75,7 +75,7 @@ export type MessageDecoder = (
   offset: number,
   timeMs: number,
   checkpoint: string | undefined,
-) => MessageFacts;
+) => MessageInfo;
 
 /**
  * Stands in for a schema in the tool that copies topics. A value that is read is the whole `DecodedRecord`. A value

@@ -9,7 +9,7 @@ import { bufferOf } from '../wire/bytes.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
-import type { MessageDecoder, MessageFacts } from './messages.ts';
+import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
@@ -43,12 +43,12 @@ export interface ConsumePlan extends Omit<ReadPlan, 'end'> {
 
 /** The wanted messages up to an offset. */
 interface Fetched {
-  readonly messages: MessageFacts[];
+  readonly messages: MessageInfo[];
   readonly nextOffset: number;
 }
 
 /** The items of a loop: each message by itself, or the messages of one answer together. */
-export type Portions<Item> = (messages: MessageFacts[]) => readonly Item[];
+export type Portions<Item> = (messages: MessageInfo[]) => readonly Item[];
 
 /** Reads one stretch of a topic. */
 export class Cursor {
@@ -93,7 +93,7 @@ export class Cursor {
     const result = await (this.#place === undefined
       ? this.#read(this.#plan.from, null)
       : this.#nextResult(this.#place));
-    const messages: MessageFacts[] = [];
+    const messages: MessageInfo[] = [];
     try {
       decodeRuns(this.#source, result, this.#endOffset, messages);
     } catch (error) {
@@ -168,12 +168,7 @@ export class Cursor {
 }
 
 /** Adds the messages before `endOffset` to the list. */
-export function decodeRuns(
-  { decode }: Source,
-  { runs }: ReadResult,
-  endOffset: number,
-  messages: MessageFacts[],
-): void {
+export function decodeRuns({ decode }: Source, { runs }: ReadResult, endOffset: number, messages: MessageInfo[]): void {
   for (const { offset: runOffset, timeMs, fingerprint, records: bytes } of runs) {
     const records = bufferOf(bytes);
     const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
@@ -428,11 +423,11 @@ async function startOf({ checkpoint, from }: ConsumePlan, acquired: Acquired): P
   return place;
 }
 
-function lastOf(item: MessageFacts | MessageFacts[]): MessageFacts {
+function lastOf(item: MessageInfo | MessageInfo[]): MessageInfo {
   return Array.isArray(item) ? (item.at(-1) ?? fail('a batch has no message')) : item;
 }
 
-export async function* consume<Item extends MessageFacts | MessageFacts[]>(
+export async function* consume<Item extends MessageInfo | MessageInfo[]>(
   source: Source,
   consumer: string,
   plan: ConsumePlan,
@@ -449,9 +444,9 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
       const acquired = await acquire(source, consumer, { ...plan, instance }, checkHistory);
       tenure = acquired.tenure;
       if (acquired.lost !== null && plan.checkpoint === undefined) {
-        const facts = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
+        const details = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
         const { host, pid } = acquired.lost;
-        link.warn(`messages may come again, because an instance has not finished: ${facts} host=${host} pid=${pid}`);
+        link.warn(`messages may come again, because an instance has not finished: ${details} host=${host} pid=${pid}`);
       }
       cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
       for (;;) {

@@ -94,9 +94,9 @@ export async function declare(
     differences.delete('encoding'); // the topic takes the messages of this program
   }
   if (differences.size > 0) {
-    const facts = `topic=${topic} ${[...differences.values()].join(' ')}`;
+    const details = `topic=${topic} ${[...differences.values()].join(' ')}`;
     const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
-    const text = `the topic keeps other settings than this program has given: ${facts}. ${advice}`;
+    const text = `the topic keeps other settings than this program has given: ${details}. ${advice}`;
     link.report(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 }

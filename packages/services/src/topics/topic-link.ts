@@ -276,10 +276,10 @@ export class TopicLink {
     return () => {
       const historyId = this.#transport.historyId();
       if (historyId !== first && first !== undefined) {
-        const facts = `topic=${topic} consumer=${consumer} historyId=${historyId}`;
+        const details = `topic=${topic} consumer=${consumer} historyId=${historyId}`;
         const advice =
           'To go on at the position that the cluster has now, which may repeat messages, run the consumer again';
-        const text = `the cluster was restored or founded anew: ${facts}. ${advice}`;
+        const text = `the cluster was restored or founded anew: ${details}. ${advice}`;
         throw new CallError('HISTORY_CHANGED', text, { outcome: 'not-applied' });
       }
     };

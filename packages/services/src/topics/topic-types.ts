@@ -6,7 +6,7 @@ import type { CallOptions } from '../session/calls.ts';
 import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
 import type { FeedOptions } from './feed.ts';
-import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
+import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
 import type { Position } from './topic-link.ts';
 
@@ -110,7 +110,7 @@ export type NameOf<Body> = Body extends { readonly name: infer Name } ? Name : n
 export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract<Body, { readonly name: Name }> : Body;
 
 /** Handles a message of a shared consumer. The message is done when it returns, and has failed when it throws. */
-export type WorkHandler<Body> = (message: MessageFacts & Body & Delivered) => unknown;
+export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unknown;
 
 /**
  * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client
@@ -214,7 +214,7 @@ export interface Topic<Output = Bytes, Input = Uint8Array | string>
 export type Message<Value = Bytes> = Stored<Contents<Value>>;
 
 /** A message of a topic, as the handler of a worker gets it. */
-export type WorkMessage<Value = Bytes> = MessageFacts & Contents<Value> & Delivered;
+export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Delivered;
 
 /** The calls of a client for the topics of a service that has them. */
 export interface TopicCalls {

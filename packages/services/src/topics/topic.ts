@@ -20,7 +20,7 @@ import {
 import { MAX_CONCURRENCY } from '../wire/work-values.ts';
 import type { OutputOptions } from './delivery.ts';
 import { type FeedOptions, feed } from './feed.ts';
-import { decodeEvent, letterDecoder, type MessageFacts, recordOf, valueDecoder } from './messages.ts';
+import { decodeEvent, letterDecoder, type MessageInfo, recordOf, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
 import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
@@ -51,8 +51,8 @@ const PUBLISH_NAMES = ['id', ...OUTPUT_NAMES, ...CALL_NAMES];
 const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
 const NO_OPTIONS = {};
 
-const each = (messages: MessageFacts[]): MessageFacts[] => messages;
-const together = (messages: MessageFacts[]): MessageFacts[][] => (messages.length === 0 ? [] : [messages]);
+const each = (messages: MessageInfo[]): MessageInfo[] => messages;
+const together = (messages: MessageInfo[]): MessageInfo[][] => (messages.length === 0 ? [] : [messages]);
 
 /**
  * All that can be done with any topic. The public types say which part a user gets, and the service refuses the rest.
@@ -148,7 +148,7 @@ class TopicHandle {
     await feed(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
   }
 
-  async last(options?: CallOptions): Promise<MessageFacts | undefined> {
+  async last(options?: CallOptions): Promise<MessageInfo | undefined> {
     const input = {
       topic: this.name,
       from: 'last',
@@ -158,7 +158,7 @@ class TopicHandle {
       consumer: null,
       epoch: 0,
     } as const;
-    const messages: MessageFacts[] = [];
+    const messages: MessageInfo[] = [];
     const result = await this.#link.query('aeron.read', input, options);
     decodeRuns(this.#source, result, result.next.offset, messages);
     return messages[0];
@@ -267,9 +267,11 @@ function newConsumerStart(link: TopicLink, from: Position = 'start') {
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
-    const facts = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
+    const details = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
     const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the option owner';
-    throw new CallError('FORBIDDEN', `another caller owns the topic: ${facts}. ${advice}`, { outcome: 'not-applied' });
+    throw new CallError('FORBIDDEN', `another caller owns the topic: ${details}. ${advice}`, {
+      outcome: 'not-applied',
+    });
   }
 }
 

@@ -122,8 +122,8 @@ export class WorkerLink {
         signal.throwIfAborted();
         if (isAtLimit && !knowsLimit) {
           this.#warnedMs = link.nowMs();
-          const facts = `topic=${topic} consumer=${member.consumer} name=heldMemoryLength`;
-          link.warn(`newer messages wait, because those that wait already have reached a limit: ${facts}`);
+          const details = `topic=${topic} consumer=${member.consumer} name=heldMemoryLength`;
+          link.warn(`newer messages wait, because those that wait already have reached a limit: ${details}`);
         }
         if (isUnknown) {
           this.#checkHistory();
@@ -169,8 +169,8 @@ export class WorkerLink {
     addTo(this.#returned, batch.lease, id);
   }
 
-  fail({ batch, id }: Holding, facts: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
-    this.#failed.push({ lease: batch.lease, id, ...facts });
+  fail({ batch, id }: Holding, info: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
+    this.#failed.push({ lease: batch.lease, id, ...info });
   }
 
   /** @returns the time from which the duration counts; undefined if the worker must not go on with the message. */
@@ -231,9 +231,9 @@ export class WorkerLink {
         resolve(lost.includes(id) ? undefined : sentMs);
       }
       if (expired !== null) {
-        const facts = `topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
+        const details = `topic=${input.topic} consumer=${input.consumer} count=${expired.count} offset=${expired.firstOffset}`;
         const advice = 'To keep such messages, give the topic keepUnread or higher limits';
-        link.warn(`retention has deleted messages while they waited for the workers: ${facts}. ${advice}`);
+        link.warn(`retention has deleted messages while they waited for the workers: ${details}. ${advice}`);
       }
     }).finally(() => extended.forEach(({ resolve }) => void resolve(undefined)));
   }

@@ -39,7 +39,7 @@ export interface WorkPlan extends Membership, Pick<DeliveryHost, 'outputOf'> {
   readonly concurrency: number;
   readonly signal: AbortSignal | undefined;
   readonly handle: (message: never) => unknown;
-  readonly onError: ((error: unknown, facts: FailedDelivery) => void) | undefined;
+  readonly onError: ((error: unknown, info: FailedDelivery) => void) | undefined;
 }
 
 interface Timer {
@@ -512,15 +512,15 @@ export class Worker implements WorkerListener, DeliveryHost {
         return;
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
-      const facts = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
+      const details = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
       // Some deliveries do not count, such as those whose result was refused.
       const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
       // An error often quotes the answer of a stranger, who must not be able to add lines to a log.
       const cause = errorTextOf(error).replace(/\p{Cc}+/gu, ' ');
       const text =
         reason in UNREPORTED
-          ? `a message comes again: ${facts} reason=${reason}: ${UNREPORTED[reason]}`
-          : `a message has failed, so ${consequence}: ${facts}${limit} reason=${reason}: ${cause}`;
+          ? `a message comes again: ${details} reason=${reason}: ${UNREPORTED[reason]}`
+          : `a message has failed, so ${consequence}: ${details}${limit} reason=${reason}: ${cause}`;
       link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
     } catch (thrown) {
       this.onFailure(thrown);
@@ -528,8 +528,8 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   #lostError({ offset }: Holding, reason: string): CallError {
-    const facts = `topic=${this.#source.topic} consumer=${this.#plan.consumer} offset=${offset}`;
-    return new CallError('FENCED', `the worker no longer holds the message: ${reason}: ${facts}`, {
+    const details = `topic=${this.#source.topic} consumer=${this.#plan.consumer} offset=${offset}`;
+    return new CallError('FENCED', `the worker no longer holds the message: ${reason}: ${details}`, {
       outcome: 'not-applied',
     });
   }

@@ -62,11 +62,11 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   readonly data: Data;
 
   /** @internal */
-  constructor(code: Code, message: string, facts: { outcome: CallError['outcome']; data?: Data; cause?: unknown }) {
-    super(`${message}: code=${code} outcome=${facts.outcome}`, 'cause' in facts ? { cause: facts.cause } : {});
+  constructor(code: Code, message: string, info: { outcome: CallError['outcome']; data?: Data; cause?: unknown }) {
+    super(`${message}: code=${code} outcome=${info.outcome}`, 'cause' in info ? { cause: info.cause } : {});
     this.code = code;
-    this.outcome = facts.outcome;
-    this.data = facts.data as Data;
+    this.outcome = info.outcome;
+    this.data = info.data as Data;
   }
 }
 

@@ -77,6 +77,6 @@ export function damageAdvice(topic: string): string {
 
 export function damageText(messages: DamagedMessages, problem: string): string {
   const { topic } = messages;
-  const facts = `topic=${topic} ${offsetsText(messages)}`;
-  return `messages are damaged, and no member has supplied a copy: ${facts}. ${damageAdvice(topic)}. Cause: ${problem}`;
+  const details = `topic=${topic} ${offsetsText(messages)}`;
+  return `messages are damaged, and no member has supplied a copy: ${details}. ${damageAdvice(topic)}. Cause: ${problem}`;
 }

@@ -158,8 +158,8 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
   const settings = resolve();
   const { peers, url, standby, timeoutMs, securityKeyFile, securityPeersFile } = settings;
   if (url !== undefined && (peers !== undefined || standby)) {
-    const facts = `--url=${url} --peers=${peers ?? ''} --standby=${standby}`;
-    throw new ConfigurationError(`a client has either a URL or peers, also if a variable sets one of them: ${facts}`);
+    const details = `--url=${url} --peers=${peers ?? ''} --standby=${standby}`;
+    throw new ConfigurationError(`a client has either a URL or peers, also if a variable sets one of them: ${details}`);
   }
   if (standby && peers?.length !== 1) {
     throw new ConfigurationError(`with --standby, --peers must name that one standby: --peers=${peers ?? ''}`);

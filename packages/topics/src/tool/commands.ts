@@ -2,7 +2,7 @@
 /** The commands of aeron-topics that are clients of a server. */
 
 import { ConfigurationError } from '@aeron/core';
-import type { CommandFacts } from '@aeron/core/internal';
+import type { CommandInfo } from '@aeron/core/internal';
 import {
   CallError,
   settingsOf as checkedSettingsOf,
@@ -65,7 +65,7 @@ export interface ToolCall {
   readonly warn: (text: string) => void;
 }
 
-export interface Command extends CommandFacts {
+export interface Command extends CommandInfo {
   readonly options?: readonly OptionName[];
 }
 
@@ -361,8 +361,8 @@ async function create(call: ToolCall, name: string): Promise<void> {
   const info = await topic.info({ signal });
   const differences = [...differencesOf(info, wanted).values()];
   if (differences.length > 0) {
-    const facts = `topic=${name} ${differences.join(' ')}`;
-    throw new ConfigurationError(`the topic exists with other settings: ${facts}. Use aeron-topics configure`);
+    const details = `topic=${name} ${differences.join(' ')}`;
+    throw new ConfigurationError(`the topic exists with other settings: ${details}. Use aeron-topics configure`);
   }
   // This makes them the settings of an operator. A key that may not do so has still found the topic as it wanted it.
   if (Object.keys(wanted).length > 0) {
@@ -379,10 +379,10 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   }
   const { topicDiskLength } = (await call.client.status({ signal: call.signal })).diskLimits;
   if (info.maxBytes >= topicDiskLength) {
-    const facts = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
+    const details = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE';
     call.warn(
-      `publishing will stop at the share of a single publisher, before the topic reaches its size: ${facts}. ${advice}`,
+      `publishing will stop at the share of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
     );
   }
 }

@@ -115,11 +115,11 @@ function textOf(bytes: Uint8Array): string | undefined {
 }
 
 export function messageLine({ offset, timeMs, key, id, headers, value }: Message<unknown>): string {
-  const facts = Object.entries({ key, id, ...headers }).flatMap(([name, text]) =>
+  const info = Object.entries({ key, id, ...headers }).flatMap(([name, text]) =>
     text === undefined ? [] : `${name}=${text}`,
   );
   const shown = (value instanceof Uint8Array ? textOf(value) : undefined) ?? toJson(value);
-  return printable([offset, new Date(timeMs).toISOString(), ...facts, shown].join('  '));
+  return printable([offset, new Date(timeMs).toISOString(), ...info, shown].join('  '));
 }
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {

@@ -70,8 +70,8 @@ function refuseFormat(firstPiece: Uint8Array): never {
     throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
   }
   const cause = newerVersion(FORMATS.typedSnapshot, versionOfText(FORMATS.typedSnapshot, format));
-  const facts = `format=${format} expectedFormat=${FORMAT}`;
-  throw new AgentTerminationError(`another release has written the snapshot: ${facts}. Install that release again`, {
+  const details = `format=${format} expectedFormat=${FORMAT}`;
+  throw new AgentTerminationError(`another release has written the snapshot: ${details}. Install that release again`, {
     cause,
   });
 }

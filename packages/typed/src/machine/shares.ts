@@ -10,7 +10,7 @@ export interface Usage {
   readonly used: number;
   readonly limit: number;
   /** Further `name=value` pairs that say where it is used. */
-  readonly facts?: string | undefined;
+  readonly details?: string | undefined;
 }
 
 /**
@@ -76,9 +76,9 @@ export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
   );
 }
 
-/** The facts and the advice that the warning about a pool and its refusal have in common. */
-export function usageText(pool: Pool, { identity, used, limit, facts }: Usage): string {
-  const where = `${identity === undefined ? '' : ` caller=${identity}`}${facts === undefined ? '' : ` ${facts}`}`;
+/** The details and the advice that the warning about a pool and its refusal have in common. */
+export function usageText(pool: Pool, { identity, used, limit, details }: Usage): string {
+  const where = `${identity === undefined ? '' : ` caller=${identity}`}${details === undefined ? '' : ` ${details}`}`;
   return `name=${pool} used=${used} limit=${limit}${where}. At the limit, ${POOLS[pool].atLimit}`;
 }
 

@@ -414,8 +414,8 @@ export class Executor implements TopicHost {
     }
     const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
     if (record.length > MAX_RECORD_LENGTH) {
-      const facts = `name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `the event is too long: ${facts}`);
+      const details = `name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the event is too long: ${details}`);
     }
     work.spend(workOfBytes(record.length));
     effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.moment));

@@ -195,11 +195,11 @@ it('a handler may publish only where its caller may, and a refusal ends nothing'
   const [{ lease, id } = { lease: 0, id: 0 }] = workerOf(bob).take().messages;
   const finish = (topic: string) =>
     codeOf(bob.attempt(...valid('aeron.finish', { lease, id, outputs: [{ topic, records: recordWith({}) }] })));
-  const facts = () => [service.state.topics.get('orders').log.nextOffset, ann.call(...valid('aeron.consumers'))];
-  expect([finish('orders'), ...facts()]).toMatchObject(['FORBIDDEN', 1, [{ offset: 0 }]]);
+  const info = () => [service.state.topics.get('orders').log.nextOffset, ann.call(...valid('aeron.consumers'))];
+  expect([finish('orders'), ...info()]).toMatchObject(['FORBIDDEN', 1, [{ offset: 0 }]]);
   grant('publish');
   expect([finish(DEAD.topic), finish(EVENTS.topic)]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
-  expect([finish('orders'), finish('orders'), ...facts()]).toMatchObject(['ok', 'ok', 2, [{ offset: 1 }]]);
+  expect([finish('orders'), finish('orders'), ...info()]).toMatchObject(['ok', 'ok', 2, [{ offset: 1 }]]);
 });
 
 it("a caller gets neither the number nor the messages of another caller's worker", () => {

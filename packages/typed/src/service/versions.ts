@@ -60,17 +60,17 @@ export function isAgreed(latest: Announcement, all: readonly Announcement[]): bo
 export function requireRules(newest: Rules, version: number, outline: string, logPosition: number): Rules {
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
-  const facts = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
+  const details = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
   if (rules === undefined) {
     const advice =
       version > newest.version
         ? 'Deploy the newer code: a version that has begun cannot be rolled back'
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
-    throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${facts}. ${advice}`);
+    throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${details}. ${advice}`);
   }
   if (outline !== outlineOf(rules)) {
     throw new AgentTerminationError(
-      `this code has other ${outlineDifferences(rules, outline).join(' and ')} than the version had when it began: ${facts}. ` +
+      `this code has other ${outlineDifferences(rules, outline).join(' and ')} than the version had when it began: ${details}. ` +
         'Restore them, and make the change in a new version with upgrade()',
     );
   }

@@ -13,7 +13,7 @@ import {
   FrozenCopier,
   HELLO,
   type Hello,
-  type LimitFacts,
+  type LimitInfo,
   MAX_VALUE_LENGTH,
   NO_RULES,
   type Rules,
@@ -90,7 +90,7 @@ export class ServiceState {
     heapLength: 0,
     diskLength: 0,
     reserveLength: 0,
-    operatorLimits: {} as LimitFacts['operatorLimits'],
+    operatorLimits: {} as LimitInfo['operatorLimits'],
     /** As the leader of this term has logged it. */
     diskLevel: DISK_OK as DiskLevel,
     lastCallerId: 0,

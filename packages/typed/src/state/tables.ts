@@ -219,14 +219,14 @@ class ManagedTable {
 
   range(indexName: string, prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}) {
     const index = this.rows.indexes.get(indexName);
-    const facts = `table=${this.#name} index=${indexName}`;
+    const details = `table=${this.#name} index=${indexName}`;
     if (index === undefined) {
       const hint = 'A new index of a table with rows is built after the migration';
-      throw new AeronError('INVALID_ARGUMENT', `the table has no such index: ${facts}. ${hint}`);
+      throw new AeronError('INVALID_ARGUMENT', `the table has no such index: ${details}. ${hint}`);
     }
     const problem = rangeProblem(index.spec, prefix, bounds);
     if (problem !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `${problem}: ${facts} fields=${index.spec.fields.join()}`);
+      throw new AeronError('INVALID_ARGUMENT', `${problem}: ${details} fields=${index.spec.fields.join()}`);
     }
     this.#store.work.spend(WRITE_WORK);
     return this.#pairs(index.range(prefix, bounds));
@@ -282,8 +282,8 @@ class ManagedTable {
 
   #requireUnique(name: string, index: Index, key: TableKey, row: unknown): void {
     if (index.findConflict(key, row) !== undefined) {
-      const facts = `table=${this.#name} index=${name} key=${key}`;
-      throw new Rejection(refusal('NOT_UNIQUE', `another row has the same values in a unique index: ${facts}`));
+      const details = `table=${this.#name} index=${name} key=${key}`;
+      throw new Rejection(refusal('NOT_UNIQUE', `another row has the same values in a unique index: ${details}`));
     }
   }
 

@@ -67,15 +67,15 @@ function printTables({ print }: ClusterToolCall, service: ReplayedService, names
   const tables = state.tables.view(rules.tables.keys());
   const unknown = names.find((name) => !Object.hasOwn(tables, name));
   if (unknown !== undefined) {
-    const facts = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
-    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${facts}`);
+    const details = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
+    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${details}`);
   }
   if (names.length === 0) {
     const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));
-    const facts = { logPosition: cluster.logPosition, version: rules.version };
+    const info = { logPosition: cluster.logPosition, version: rules.version };
     const lines = Object.entries(rowCounts).map(([name, count]) => `\n${name}: rows=${count}`);
-    const text = `logPosition=${facts.logPosition} version=${facts.version}${lines.join('')}`;
-    print(text, { ...facts, rowCounts });
+    const text = `logPosition=${info.logPosition} version=${info.version}${lines.join('')}`;
+    print(text, { ...info, rowCounts });
   }
   for (const table of names) {
     for (const [key, row] of tables[table] ?? []) {
@@ -85,8 +85,8 @@ function printTables({ print }: ClusterToolCall, service: ReplayedService, names
 }
 
 /** The values of an application keep their own form, in which a bigint is always a string. */
-function plainData(facts: object): object {
-  return { toJSON: () => JSON.parse(jsonOf(facts)) };
+function plainData(info: object): object {
+  return { toJSON: () => JSON.parse(jsonOf(info)) };
 }
 
 function callRecord(past: PastCall) {
@@ -109,7 +109,7 @@ function callRecord(past: PastCall) {
 export function callText(past: PastCall): string {
   const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
   const { outcome } = past;
-  const facts = [
+  const details = [
     caller !== '' && `caller=${jsonOf(caller)}`,
     idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
     input !== undefined && `input=${jsonOf(input)}`,
@@ -119,7 +119,7 @@ export function callText(past: PastCall): string {
     isRepeated === true && '(the result of the first call with this key)',
   ];
   const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;
-  return [logPosition, new Date(timeMs).toISOString(), title, ...facts.filter(Boolean)].join(' ');
+  return [logPosition, new Date(timeMs).toISOString(), title, ...details.filter(Boolean)].join(' ');
 }
 
 /** JSON has neither big integers nor bytes. They become decimal and base64 strings. */

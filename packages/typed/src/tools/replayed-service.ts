@@ -6,7 +6,7 @@ import type { Cluster } from '@aeron/cluster';
 import { nowMsOf, SESSION_HEADER_LENGTH } from '@aeron/cluster/internal';
 import {
   ClientSession,
-  type ClientSessionFacts,
+  type ClientSessionInfo,
   ClusterRandom,
   type ClusterToolCall,
   containerSettings,
@@ -227,8 +227,8 @@ export class ReplayedService {
     }
   }
 
-  #open(facts: ClientSessionFacts): void {
-    const session = new ClientSession({ ...facts, encodedPrincipal: facts.encodedPrincipal.slice() }, NO_EGRESS);
+  #open(info: ClientSessionInfo): void {
+    const session = new ClientSession({ ...info, encodedPrincipal: info.encodedPrincipal.slice() }, NO_EGRESS);
     this.#sessions.set(session.id, session);
   }
 }

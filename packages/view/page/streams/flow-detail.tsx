@@ -2,10 +2,10 @@
 /** One stream: all its positions on one scale, its flow control, and its plots. */
 import { backlogOf, bytesText, clientText, durationText, type Flow } from '@aeron/driver/findings';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { Card, Facts, numberText, percent, rateText, Table } from '../parts.tsx';
+import { Card, Info, numberText, percent, rateText, Table } from '../parts.tsx';
 import { Plot } from '../plot.tsx';
 import type { Scene } from '../scene.ts';
-import { culpritOf, isSkewed, stateOf, titleOf } from './flow-facts.ts';
+import { culpritOf, isSkewed, stateOf, titleOf } from './flow-info.ts';
 
 export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow; onClose: () => void }) {
   const { source, publication, images } = flow;
@@ -62,8 +62,8 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
       <div class="columns">
         <Plot scene={scene} title="Rate" lines={{ rate: `flow ${flow.key} rate` }} format={rateText} />
         <Plot scene={scene} title="Backlog" lines={{ backlog: `flow ${flow.key} backlog` }} format={bytesText} />
-        <Facts
-          facts={{
+        <Info
+          details={{
             Session: String(source.sessionId),
             Memory: memories.length === 0 ? undefined : bytesText(memories.reduce((sum, bytes) => sum + bytes)),
             'Back-pressured':

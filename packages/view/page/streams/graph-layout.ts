@@ -9,7 +9,7 @@ import {
   processText,
 } from '@aeron/driver/findings';
 import type { Scene } from '../scene.ts';
-import { culpritOf, stateOf } from './flow-facts.ts';
+import { culpritOf, stateOf } from './flow-info.ts';
 
 const PROGRAMS_MAX = 10;
 

@@ -3,7 +3,7 @@
 import type { Flow } from '@aeron/driver/findings';
 import { channelText, rateText } from '../parts.tsx';
 import type { Scene } from '../scene.ts';
-import { stateOf, titleOf } from './flow-facts.ts';
+import { stateOf, titleOf } from './flow-info.ts';
 import { layOut, type Program, troubleOf } from './graph-layout.ts';
 
 const ROW_HEIGHT = 58;

@@ -6,7 +6,7 @@ import { Card, channelText, Empty, frequencyText, numberText, percent, rateText,
 import { Plot } from '../plot.tsx';
 import type { Scene } from '../scene.ts';
 import { FlowDetail } from './flow-detail.tsx';
-import { isSkewed, rankedFlows, stagesOf, stateOf, titleOf } from './flow-facts.ts';
+import { isSkewed, rankedFlows, stagesOf, stateOf, titleOf } from './flow-info.ts';
 import { Graph } from './graph.tsx';
 
 const GRAPH_FLOWS = 8;

@@ -55,8 +55,8 @@ export class Transcript {
       case 'subscription':
         return `subscription #${this.numberOf(message.subscriptionId)} ${message.streamId} ${message.strippedChannel}`;
       case 'recording': {
-        const { controlSessionId, correlationId, startTimestamp, stopTimestamp, ...facts } = message;
-        return `${Object.values(facts).join(' ')} hasStopTime=${stopTimestamp !== NONE}`;
+        const { controlSessionId, correlationId, startTimestamp, stopTimestamp, ...info } = message;
+        return `${Object.values(info).join(' ')} hasStopTime=${stopTimestamp !== NONE}`;
       }
     }
   }

@@ -8,7 +8,7 @@ import type { MessageRun } from '../../support/interop-client.ts';
 export type Source = 'LOCAL' | 'REMOTE';
 
 /** The fields of a RecordingDescriptor message. */
-export interface RecordingFacts {
+export interface RecordingInfo {
   readonly recordingId: number;
   readonly startTimestamp: number;
   readonly stopTimestamp: number;
@@ -25,7 +25,7 @@ export interface RecordingFacts {
   readonly sourceIdentity: string;
 }
 
-export interface RecordingSubscriptionFacts {
+export interface RecordingSubscriptionInfo {
   readonly subscriptionId: number;
   readonly streamId: number;
   readonly strippedChannel: string;
@@ -39,7 +39,7 @@ export interface ReplayRange {
   readonly fileIoMaxLength?: number;
 }
 
-export interface ReplicationFacts {
+export interface ReplicationInfo {
   readonly stopPosition?: number;
   readonly dstRecordingId?: number;
   readonly liveDestination?: string;
@@ -95,21 +95,21 @@ export interface ArchiveOperations {
   stopReplay(replaySessionId: bigint): Promise<void>;
   stopAllReplays(recordingId: number): Promise<void>;
 
-  listRecordings(fromRecordingId: number, count: number): Promise<RecordingFacts[]>;
+  listRecordings(fromRecordingId: number, count: number): Promise<RecordingInfo[]>;
   listRecordingsForUri(
     fromRecordingId: number,
     count: number,
     channelFragment: string,
     streamId: number,
-  ): Promise<RecordingFacts[]>;
-  listRecording(recordingId: number): Promise<RecordingFacts[]>;
+  ): Promise<RecordingInfo[]>;
+  listRecording(recordingId: number): Promise<RecordingInfo[]>;
   /** @param streamId undefined for any. */
   listRecordingSubscriptions(
     pseudoIndex: number,
     count: number,
     channelFragment: string,
     streamId?: number,
-  ): Promise<RecordingSubscriptionFacts[]>;
+  ): Promise<RecordingSubscriptionInfo[]>;
   findLastMatchingRecording(
     minRecordingId: number,
     channelFragment: string,
@@ -137,7 +137,7 @@ export interface ArchiveOperations {
     srcRecordingId: number,
     srcControlStreamId: number,
     srcControlChannel: string,
-    facts?: ReplicationFacts,
+    info?: ReplicationInfo,
   ): Promise<number>;
   stopReplication(replicationId: number): Promise<void>;
   tryStopReplication(replicationId: number): Promise<boolean>;

@@ -17,7 +17,7 @@ import type {
   MergeChannels,
   PersistentChannels,
   ReplayRange,
-  ReplicationFacts,
+  ReplicationInfo,
   Source,
 } from './archive-operations.ts';
 import type { ArchiveAddress, ArchiveClientOptions } from './archive-users.ts';
@@ -245,10 +245,10 @@ export class NodeArchiveClient implements ArchiveOperations {
     srcRecordingId: number,
     srcControlStreamId: number,
     srcControlChannel: string,
-    { encodedCredentials, ...facts }: ReplicationFacts = {},
+    { encodedCredentials, ...info }: ReplicationInfo = {},
   ): Promise<number> {
     const credentials = encodedCredentials === undefined ? undefined : encoder.encode(encodedCredentials);
-    const params: ReplicationParams = { ...facts, encodedCredentials: credentials };
+    const params: ReplicationParams = { ...info, encodedCredentials: credentials };
     return this.#archive.replicate(srcRecordingId, srcControlStreamId, srcControlChannel, params);
   }
 

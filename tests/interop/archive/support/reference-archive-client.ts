@@ -6,10 +6,10 @@ import type {
   ArchiveOperations,
   MergeChannels,
   PersistentChannels,
-  RecordingFacts,
-  RecordingSubscriptionFacts,
+  RecordingInfo,
+  RecordingSubscriptionInfo,
   ReplayRange,
-  ReplicationFacts,
+  ReplicationInfo,
   Source,
 } from './archive-operations.ts';
 import type { ArchiveAddress, ArchiveClientOptions } from './archive-users.ts';
@@ -110,7 +110,7 @@ export class ReferenceArchiveClient implements ArchiveOperations {
     await this.#call('stop-all-replays', recordingId);
   }
 
-  async listRecordings(fromRecordingId: number, count: number): Promise<RecordingFacts[]> {
+  async listRecordings(fromRecordingId: number, count: number): Promise<RecordingInfo[]> {
     return recordings(await this.#call('list-recordings', fromRecordingId, count));
   }
 
@@ -119,11 +119,11 @@ export class ReferenceArchiveClient implements ArchiveOperations {
     count: number,
     channelFragment: string,
     streamId: number,
-  ): Promise<RecordingFacts[]> {
+  ): Promise<RecordingInfo[]> {
     return recordings(await this.#call('list-recordings-for-uri', fromRecordingId, count, channelFragment, streamId));
   }
 
-  async listRecording(recordingId: number): Promise<RecordingFacts[]> {
+  async listRecording(recordingId: number): Promise<RecordingInfo[]> {
     return recordings(await this.#call('list-recording', recordingId));
   }
 
@@ -132,7 +132,7 @@ export class ReferenceArchiveClient implements ArchiveOperations {
     count: number,
     channelFragment: string,
     streamId?: number,
-  ): Promise<RecordingSubscriptionFacts[]> {
+  ): Promise<RecordingSubscriptionInfo[]> {
     const found = await this.#call('list-recording-subscriptions', pseudoIndex, count, channelFragment, streamId ?? '');
     return found.map((text) => {
       const [subscriptionId, stream, strippedChannel = ''] = text.split(' ');
@@ -208,9 +208,9 @@ export class ReferenceArchiveClient implements ArchiveOperations {
     srcRecordingId: number,
     srcControlStreamId: number,
     srcControlChannel: string,
-    facts: ReplicationFacts = {},
+    info: ReplicationInfo = {},
   ): Promise<number> {
-    return this.#number('replicate', srcRecordingId, srcControlStreamId, srcControlChannel, ...asOptions(facts));
+    return this.#number('replicate', srcRecordingId, srcControlStreamId, srcControlChannel, ...asOptions(info));
   }
 
   async stopReplication(replicationId: number): Promise<void> {
@@ -328,13 +328,13 @@ const NUMERIC_FIELDS = [
   'mtuLength',
   'sessionId',
   'streamId',
-] as const satisfies readonly (keyof RecordingFacts)[];
+] as const satisfies readonly (keyof RecordingInfo)[];
 
-function recordings(lines: readonly string[]): RecordingFacts[] {
+function recordings(lines: readonly string[]): RecordingInfo[] {
   return lines.map((line) => {
     const words = line.split(' ');
     const numbers = Object.fromEntries(NUMERIC_FIELDS.map((name, index) => [name, Number(words[index])]));
     const [strippedChannel, originalChannel, ...source] = words.slice(NUMERIC_FIELDS.length);
-    return { ...numbers, strippedChannel, originalChannel, sourceIdentity: source.join(' ') } as RecordingFacts;
+    return { ...numbers, strippedChannel, originalChannel, sourceIdentity: source.join(' ') } as RecordingInfo;
   });
 }

@@ -63,9 +63,9 @@ export class LocalStates {
   /** The event by which that member hears of the configuration. */
   heard(configuration: Configuration, offset: number): MemberEvent & Heard {
     const events = cached(this.#heard, configuration, () => []);
-    const facts = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isProven: true };
+    const info = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isProven: true };
     events[offset] ??= this.#intern(
-      JSON.stringify({ ...facts, configuration: this.rotate(configuration, offset) }),
+      JSON.stringify({ ...info, configuration: this.rotate(configuration, offset) }),
     ) as MemberEvent & Heard;
     return events[offset];
   }

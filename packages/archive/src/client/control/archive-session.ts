@@ -293,13 +293,13 @@ export class ArchiveSession {
 
   #disconnected({ operation }: ArchiveRequest<unknown>): AeronError {
     const { controlRequestChannel } = this.config.settings;
-    const facts = `controlRequestChannel=${controlRequestChannel} controlSessionId=${this.controlSessionId}`;
+    const details = `controlRequestChannel=${controlRequestChannel} controlSessionId=${this.controlSessionId}`;
     const cause = this.aeron.closeReason;
     return this.#state === 'CLOSED'
-      ? new AeronError('CLOSED', `${operation}: the archive client is closed: ${facts}`)
+      ? new AeronError('CLOSED', `${operation}: the archive client is closed: ${details}`)
       : new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `${operation}: the connection to the archive is lost: ${facts}${cause ? `: ${cause.message}` : ''}`,
+          `${operation}: the connection to the archive is lost: ${details}${cause ? `: ${cause.message}` : ''}`,
           { cause },
         );
   }

@@ -141,11 +141,11 @@ export class AsyncConnect {
   #timeoutError(): AeronError {
     const { settings, channels } = this.#config;
     const { step } = this;
-    const facts =
+    const details =
       `step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS} ` +
       `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
       `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
-    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${facts}`);
+    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${details}`);
   }
 }
 

@@ -157,9 +157,9 @@ export class PendingRequests {
 }
 
 function timeoutError({ request, timeoutNs, isSent }: Entry): AeronError {
-  const facts = `correlationId=${request.correlationId} timeoutMs=${timeoutNs / NS_PER_MS}`;
+  const details = `correlationId=${request.correlationId} timeoutMs=${timeoutNs / NS_PER_MS}`;
   const problem = isSent
     ? 'the archive did not respond. It has stopped, is overloaded, or can no longer reach this client'
     : 'the archive did not take the request. It is overloaded or not running';
-  return new AeronError('TIMEOUT', `${request.operation}: ${problem}: ${facts}`);
+  return new AeronError('TIMEOUT', `${request.operation}: ${problem}: ${details}`);
 }

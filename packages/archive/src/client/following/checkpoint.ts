@@ -19,7 +19,7 @@ import type { Fingerprint } from './fingerprint.ts';
 const SYNC_POLL_MS = 1;
 
 /**
- * The progress of a consumer, as plain data. It identifies its recording by facts that a copy in another archive has
+ * The progress of a consumer, as plain data. It identifies its recording by details that a copy in another archive has
  * too, so a consumer can go on there.
  */
 export interface Checkpoint {
@@ -73,15 +73,15 @@ export class CheckpointFile {
     this.#files.createDirectories(this.#directory);
     const file = this.#files.open(this.path.replace(/checkpoint$/, 'lock'), 'open-or-create');
     const result = file.tryLock();
-    const facts = `name=${this.#name} file=${file.path}`;
+    const details = `name=${this.#name} file=${file.path}`;
     if (result === 'busy') {
       file.close();
       const advice =
         'End that loop, or choose another name. For a standby or for shared work, use a topic of @aeron/topics';
-      throw new ConfigurationError(`another loop consumes under this name: ${facts}. ${advice}`);
+      throw new ConfigurationError(`another loop consumes under this name: ${details}. ${advice}`);
     }
     if (result === 'unsupported') {
-      const text = `the file system has no locks, so nothing keeps a second loop from using this name: ${facts}`;
+      const text = `the file system has no locks, so nothing keeps a second loop from using this name: ${details}`;
       warn(new AeronError('AERON', text, { category: 'WARN' }));
     }
     return file;

@@ -150,9 +150,9 @@ export class Consumer implements AsyncIterable<Message> {
     if (stored.recordingId === recordingId) {
       throw historyChanged(`recordingId=${recordingId} ${differences}`, this.#advice);
     }
-    const facts = `name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
+    const details = `name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
     const advice = `Give each recording a name of its own. If the consumer is done with the other recording: ${this.#advice}`;
-    throw new ConfigurationError(`the name belongs to another recording: ${facts}. ${advice}`);
+    throw new ConfigurationError(`the name belongs to another recording: ${details}. ${advice}`);
   }
 
   async #newStart(descriptor: RecordingDescriptor): Promise<Checkpoint> {

@@ -44,10 +44,10 @@ export class FollowError extends AeronError {
 }
 
 /** @param advice says how to go on. */
-export function historyChanged(facts: string, advice: string): FollowError {
+export function historyChanged(details: string, advice: string): FollowError {
   const problem = 'the archive no longer has what was read last, so messages would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
-  return new FollowError('HISTORY_CHANGED', `${problem}: ${facts}. ${causes}. ${advice}`);
+  return new FollowError('HISTORY_CHANGED', `${problem}: ${details}. ${causes}. ${advice}`);
 }
 
 /** @param advice says how to go on. */

@@ -182,8 +182,8 @@ export class RecordingFollower {
     }
     const { streamId, startPosition, stopPosition } = descriptor;
     if (live !== undefined && streamId !== live.streamId) {
-      const facts = `recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
-      throw new FollowError('STREAM_ID_MISMATCH', `the recording is of another stream: ${facts}`);
+      const details = `recordingId=${recordingId} streamId=${streamId} liveStreamId=${live.streamId}`;
+      throw new FollowError('STREAM_ID_MISMATCH', `the recording is of another stream: ${details}`);
     }
     if (this.#stream.position === FROM_START) {
       this.#stream.position = startPosition;
@@ -191,11 +191,11 @@ export class RecordingFollower {
     this.#checkHistory(session, descriptor);
     const { position } = this.#stream;
     if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
-      const facts = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
+      const details = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
       const cause = 'Retention, a purge or a truncation may have deleted it';
       throw new FollowError(
         'INVALID_START_POSITION',
-        `the recording does not have this position: ${facts}. ${cause}. ${advice ?? 'Choose another position.'}`,
+        `the recording does not have this position: ${details}. ${cause}. ${advice ?? 'Choose another position.'}`,
       );
     }
     return descriptor;
@@ -229,9 +229,9 @@ export class RecordingFollower {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
 
-  #historyChanged(facts: string): FollowError {
+  #historyChanged(details: string): FollowError {
     const { recordingId, advice = READ_AGAIN } = this.#options;
-    return historyChanged(`recordingId=${recordingId} position=${this.#stream.position} ${facts}`, advice);
+    return historyChanged(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
   }
 
   /**
@@ -393,9 +393,9 @@ export class RecordingFollower {
    */
   *#checkGap(session: ArchiveSession, { position: livePosition }: Image): Task<void, FollowState> {
     const { position } = this.#stream;
-    const facts = `position=${position} livePosition=${livePosition}`;
+    const details = `position=${position} livePosition=${livePosition}`;
     if (livePosition < position) {
-      const problem = `the live stream is behind the end of the recording: ${facts}`;
+      const problem = `the live stream is behind the end of the recording: ${details}`;
       yield* this.#describeRecording(session); // a truncation has a reason of its own
       if (this.#checked === undefined) {
         return;
@@ -403,7 +403,7 @@ export class RecordingFollower {
       throw new FollowError('GENERIC', problem);
     }
     if ((yield* this.#describeRecording(session)).stopPosition === position) {
-      throw new AeronError('AERON', `the live stream continues, but the archive does not record it: ${facts}`);
+      throw new AeronError('AERON', `the live stream continues, but the archive does not record it: ${details}`);
     }
   }
 

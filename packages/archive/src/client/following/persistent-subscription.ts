@@ -45,7 +45,7 @@ export class PersistentSubscription {
   readonly #counters;
   readonly #events: ArchiveEvents;
   /** The option values that each event carries. */
-  readonly #facts;
+  readonly #info;
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
   #isAtWork = false;
@@ -64,7 +64,7 @@ export class PersistentSubscription {
     this.#stream = new PolledStream(startPosition);
     this.#events = findEvents(archiveEvents, config.platform);
     const { recordingId, replayChannel, replayStreamId } = recording;
-    this.#facts = { recordingId, replayChannel, replayStreamId, liveChannel, liveStreamId };
+    this.#info = { recordingId, replayChannel, replayStreamId, liveChannel, liveStreamId };
     this.#counters = {
       state: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_STATE', options),
       joinDifference: new PersistentCounter(
@@ -214,7 +214,7 @@ export class PersistentSubscription {
     if (state !== this.#state) {
       if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_STATE_CHANGE) {
         const transition = { oldState: this.#state, newState: state };
-        this.#events.log('PERSISTENT_SUBSCRIPTION_STATE_CHANGE', { ...transition, ...this.#facts });
+        this.#events.log('PERSISTENT_SUBSCRIPTION_STATE_CHANGE', { ...transition, ...this.#info });
       }
       this.#state = state;
       this.#counters.state.set(FOLLOW_STATES[state]);
@@ -229,7 +229,7 @@ export class PersistentSubscription {
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_JOINED_LIVE) {
           const { live, position } = this.#stream;
           const joined = { liveSessionId: live?.sessionId ?? 0, joinPosition: position };
-          this.#events.log('PERSISTENT_SUBSCRIPTION_JOINED_LIVE', { ...this.#facts, ...joined });
+          this.#events.log('PERSISTENT_SUBSCRIPTION_JOINED_LIVE', { ...this.#info, ...joined });
         }
         listener.onLiveJoined?.(joinDifference);
       },
@@ -237,7 +237,7 @@ export class PersistentSubscription {
         this.#counters.liveLeft.increment();
         if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_LEFT_LIVE) {
           const livePosition = this.#stream.position;
-          this.#events.log('PERSISTENT_SUBSCRIPTION_LEFT_LIVE', { ...this.#facts, livePosition });
+          this.#events.log('PERSISTENT_SUBSCRIPTION_LEFT_LIVE', { ...this.#info, livePosition });
         }
         listener.onLiveLeft?.();
       },

@@ -23,11 +23,11 @@ export function chooseReplayChannel({ response }: ControlChannels): string {
 /** @throws AeronError INVALID_ARGUMENT if the archive could not replay to such a channel; INVALID_URI. */
 export function checkReplayChannel(replayChannel: string, { request }: ControlChannels): void {
   const uri = ChannelUri.parse(replayChannel);
-  const facts = `replayChannel=${replayChannel} controlRequestChannel=${request}`;
+  const details = `replayChannel=${replayChannel} controlRequestChannel=${request}`;
   if (uri.hasControlModeResponse && uri.media !== ChannelUri.parse(request).media) {
-    throw new AeronError('INVALID_ARGUMENT', `response and control channel must both be UDP or both IPC: ${facts}`);
+    throw new AeronError('INVALID_ARGUMENT', `response and control channel must both be UDP or both IPC: ${details}`);
   }
   if (uri.hasControlModeResponse && uri.containsKey('session-id')) {
-    throw new AeronError('INVALID_ARGUMENT', `a response channel can't have a session-id: ${facts}`);
+    throw new AeronError('INVALID_ARGUMENT', `a response channel can't have a session-id: ${details}`);
   }
 }

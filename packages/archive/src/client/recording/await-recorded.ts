@@ -40,8 +40,8 @@ export function notInTime(
   position: number,
   options: ArchiveWaitOptions,
 ): AeronError {
-  const facts = `recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
-  return new AeronError('TIMEOUT', `not ${stage} in time: ${facts}`);
+  const details = `recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
+  return new AeronError('TIMEOUT', `not ${stage} in time: ${details}`);
 }
 
 /** The waits for one stage of one recording, within one control session. */
@@ -140,12 +140,12 @@ export class AskedRecording {
   }
 
   #problemOf(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): unknown {
-    const facts = (): string => `recordingId=${this.#recordingId} position=${waiter.position}`;
+    const details = (): string => `recordingId=${this.#recordingId} position=${waiter.position}`;
     // An archive that has restarted may have lost the message, and recorded another one at the same position.
     if (this.#isSessionLost) {
       const advice =
         'call resumeRecording, then offer again each message with a higher position than the new publication';
-      const text = `lost the connection to the archive, so the message may be lost: ${facts()}; ${advice}`;
+      const text = `lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }
     if (outcome.status === 'rejected') {
@@ -154,10 +154,10 @@ export class AskedRecording {
     const { stopPosition, cutCount } = outcome.value;
     waiter.cutCount ??= cutCount;
     if (waiter.cutCount !== cutCount) {
-      return new AeronError('ARCHIVE', `${TRUNCATED}: ${facts()}`);
+      return new AeronError('ARCHIVE', `${TRUNCATED}: ${details()}`);
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
-      const problem = `the recording has stopped before this position: stopPosition=${stopPosition} ${facts()}`;
+      const problem = `the recording has stopped before this position: stopPosition=${stopPosition} ${details()}`;
       return new AeronError('ARCHIVE', `${problem}; call resumeRecording to continue the recording`);
     }
     return undefined;

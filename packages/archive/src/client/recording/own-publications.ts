@@ -76,10 +76,10 @@ export class OwnPublications {
 
   #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
     if (sessionId !== publication.sessionId) {
-      const facts = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
+      const details = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(
         'ARCHIVE',
-        `another publication has continued the recording, so the position may hold other data: ${facts}`,
+        `another publication has continued the recording, so the position may hold other data: ${details}`,
       );
     }
   }

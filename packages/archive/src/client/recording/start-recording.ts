@@ -109,13 +109,13 @@ function notStarted(
     client.session?.sharesDriver === false
       ? 'add the publication first. The archive uses another media driver, so the channel must be UDP with an endpoint on its machine, and no firewall may block that port'
       : 'add the publication first, or use addRecordedPublication';
-  const facts = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
+  const details = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
   return isConnected
-    ? new AeronError('TIMEOUT', `the stream to record has no publisher: ${advice}: ${facts}`)
+    ? new AeronError('TIMEOUT', `the stream to record has no publisher: ${advice}: ${details}`)
     : (client.failure ??
         new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `lost the connection to the archive before the recording began: ${facts}`,
+          `lost the connection to the archive before the recording began: ${details}`,
         ));
 }
 

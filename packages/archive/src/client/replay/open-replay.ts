@@ -127,10 +127,10 @@ class ReplayOpening {
         throw this.#laterError;
       }
       if (this.#session.state !== 'CONNECTED') {
-        const facts = `recordingId=${this.#target.recordingId}`;
+        const details = `recordingId=${this.#target.recordingId}`;
         throw new AeronError(
           'ARCHIVE_DISCONNECTED',
-          `lost the connection to the archive before the replay arrived: ${facts}`,
+          `lost the connection to the archive before the replay arrived: ${details}`,
         );
       }
       if (clock.nanoTime() >= deadlineNs) {
@@ -146,16 +146,16 @@ class ReplayOpening {
   #checkJoinPosition({ joinPosition }: Image): void {
     const { recordingId, params } = this.#target;
     if (params.position !== undefined && params.position !== joinPosition) {
-      const facts = `recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
-      throw new AeronError('AERON', `unexpected replay start position: ${facts}`);
+      const details = `recordingId=${recordingId} position=${params.position} joinPosition=${joinPosition}`;
+      throw new AeronError('AERON', `unexpected replay start position: ${details}`);
     }
   }
 
   #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
     const problem = 'the archive has started the replay, but nothing arrives: can it reach replayChannel?';
-    const facts = `recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
-    return new AeronError('TIMEOUT', `${problem} ${facts}`);
+    const details = `recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
+    return new AeronError('TIMEOUT', `${problem} ${details}`);
   }
 }
 

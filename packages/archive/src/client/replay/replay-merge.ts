@@ -215,7 +215,7 @@ export class ReplayMerge {
   #catchUp(): void {
     this.#image ??= this.#findImage();
     if (this.#image?.isClosed) {
-      throw new AeronError('AERON', `the image of the replay was lost: ${this.#facts}`);
+      throw new AeronError('AERON', `the image of the replay was lost: ${this.#details}`);
     }
     if (this.#image === undefined || this.#image.position < this.#recorded.position) {
       return;
@@ -236,7 +236,7 @@ export class ReplayMerge {
     if (image !== undefined && image.joinPosition !== startPosition) {
       throw new AeronError(
         'AERON',
-        `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#facts}`,
+        `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#details}`,
       );
     }
     return image;
@@ -281,12 +281,12 @@ export class ReplayMerge {
       const timeoutMs = this.#progressTimeoutNs / NS_PER_MS;
       throw new AeronError(
         'TIMEOUT',
-        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#facts}`,
+        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#details}`,
       );
     }
   }
 
-  get #facts(): string {
+  get #details(): string {
     const { recordingId, startPosition } = this.#options;
     return (
       `state=${this.state} recordingId=${recordingId} startPosition=${startPosition} position=${this.#image?.position ?? -1} ` +

@@ -65,8 +65,8 @@ export class Durability {
     const { recordingId } = recording;
     const position = catalog.durablePosition(recordingId);
     if (position < wantedPosition && this.#failed.has(recordingId)) {
-      const facts = `recordingId=${recordingId} durablePosition=${position}`;
-      throw new ArchiveError('GENERIC', `a sync has failed, so the rest of the recording is not durable: ${facts}`);
+      const details = `recordingId=${recordingId} durablePosition=${position}`;
+      throw new ArchiveError('GENERIC', `a sync has failed, so the rest of the recording is not durable: ${details}`);
     }
     if (catalog.pollDurable(recordingId)) {
       this.#confirmed.set(recordingId, position);

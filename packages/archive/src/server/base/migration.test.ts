@@ -11,7 +11,7 @@ const HOST = 'archive-host';
 const DIRECTORY = '/data/archive';
 const SEGMENT_LENGTH = 64 * 1024;
 const NS_PER_S = 1e9;
-const FACTS = {
+const INFO = {
   startTimestamp: 1,
   stopTimestamp: 2,
   initialTermId: 7,
@@ -39,9 +39,9 @@ function start(world: SimulatedWorld) {
 
 /** Two recordings: segments 0 and 1, and segment 2. */
 function record({ catalog, files }: ReturnType<typeof start>) {
-  const source = catalog.add({ ...FACTS, startPosition: 0, stopPosition: 2 * SEGMENT_LENGTH });
+  const source = catalog.add({ ...INFO, startPosition: 0, stopPosition: 2 * SEGMENT_LENGTH });
   const destination = catalog.add({
-    ...FACTS,
+    ...INFO,
     startPosition: 2 * SEGMENT_LENGTH,
     stopPosition: 3 * SEGMENT_LENGTH,
   });

@@ -113,8 +113,8 @@ export class PendingChanges {
             : finishMigration(change, { store, catalog }),
         );
       } catch (error) {
-        const facts = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
-        notice(`a change of segment files could not be finished: ${facts}: ${toError(error).message}`);
+        const details = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
+        notice(`a change of segment files could not be finished: ${details}: ${toError(error).message}`);
       }
     }
     this.#write();

@@ -241,8 +241,8 @@ export class ControlSessions {
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
         this.#archive.dependencies.warn(image.identity, () => toError(error)); // a failure, and not a refusal by a rule
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
-        const facts = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
-        const warning = () => new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' });
+        const details = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
+        const warning = () => new AeronError('ARCHIVE', `unauthorised archive ${details}`, { category: 'WARN' });
         this.#archive.dependencies.warn(image.identity, warning);
       }
     }
@@ -252,7 +252,7 @@ export class ControlSessions {
   /** A request counts only if it arrives on the image that opened the session. */
   #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
     const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
-    const isOwn = session?.sessionId === controlSessionId && session.facts.image === image;
+    const isOwn = session?.sessionId === controlSessionId && session.info.image === image;
     return isOwn && (session.isAccepted || (session.hasLeft && STOP_REQUESTS.has(templateId))) ? session : undefined;
   }
 
@@ -260,8 +260,8 @@ export class ControlSessions {
     const { controlSessionId, correlationId } = message;
     const token = tokenOf(message);
     if (token === undefined) {
-      const facts = `controlSessionId=${controlSessionId} templateId=${templateId}`;
-      this.#warn(`control request for unknown session: ${facts}`, image);
+      const details = `controlSessionId=${controlSessionId} templateId=${templateId}`;
+      this.#warn(`control request for unknown session: ${details}`, image);
       return;
     }
     const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
@@ -285,7 +285,7 @@ export class ControlSessions {
   #onConnect(message: AuthConnectRequestFlyweight | ConnectRequestFlyweight, image: Image): ControlledAction {
     const { dependencies } = this.#archive;
     logRequest(dependencies.events, message);
-    const sessionCount = [...this.#sessions.values()].filter(({ facts }) => facts.image === image).length;
+    const sessionCount = [...this.#sessions.values()].filter(({ info }) => info.image === image).length;
     if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
       this.#warn(`client has too many sessions: count=${sessionCount}`, image);
       return ControlledAction.CONTINUE;
@@ -347,7 +347,7 @@ export class ControlSessions {
 
   #onChallengeResponse(message: ChallengeResponseFlyweight, image: Image): ControlledAction {
     const session = this.#sessions.get(message.controlSessionId);
-    if (session?.facts.image === image) {
+    if (session?.info.image === image) {
       session.onChallengeResponse(message.correlationId, message.encodedCredentials.slice());
     }
     return ControlledAction.CONTINUE;
@@ -356,7 +356,7 @@ export class ControlSessions {
   #onClose(message: CloseSessionRequestFlyweight, image: Image): ControlledAction {
     logRequest(this.#archive.dependencies.events, message);
     const session = this.#sessions.get(message.controlSessionId);
-    if (session?.facts.image === image) {
+    if (session?.info.image === image) {
       session.end('session closed');
     }
     return ControlledAction.CONTINUE;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * This table names the right that each archive request needs, and the facts that the authorisation service gets about
+ * This table names the right that each archive request needs, and the details that the authorisation service gets about
  * it. A new request does not compile until it has a row here. See ADR 224.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';

@@ -106,8 +106,8 @@ export class Segments {
       }
       checkStopped(recording, 'purge');
       if (recording.stopPosition !== stopPosition) {
-        const facts = `recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
-        throw new ArchiveError('ACTIVE_RECORDING', `the recording was extended while it was being purged: ${facts}`);
+        const details = `recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
+        throw new ArchiveError('ACTIVE_RECORDING', `the recording was extended while it was being purged: ${details}`);
       }
     };
     check();
@@ -342,8 +342,8 @@ function findDetached(store: SegmentStore, recording: RecordingDescriptor): Deta
     startPosition = base + withOpenFile(store.files, path, 'read', (file) => firstFrameOffset(file, recording));
     const problem = frameProblem(store, recording, startPosition);
     if (problem !== undefined) {
-      const facts = `recordingId=${recordingId} position=${startPosition} problem=${problem}`;
-      throw new ArchiveError('GENERIC', `segment file is not part of the recording: ${facts}`);
+      const details = `recordingId=${recordingId} position=${startPosition} problem=${problem}`;
+      throw new ArchiveError('GENERIC', `segment file is not part of the recording: ${details}`);
     }
     segmentCount++;
     base -= segmentFileLength;

@@ -59,10 +59,10 @@ export class SharedFiles {
 
   #bytesOf({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
     const { clock, files } = this.#platform;
-    const facts = `serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
+    const details = `serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
     const isRange = Number.isSafeInteger(position) && position >= 0 && length >= 0 && length <= MAX_READ_LENGTH;
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
-      throw new ArchiveError('GENERIC', `the request for a file is invalid: ${facts}`);
+      throw new ArchiveError('GENERIC', `the request for a file is invalid: ${details}`);
     }
     // The id only tells apart clusters that share an archive, so a backup need not know it otherwise.
     const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
@@ -79,7 +79,7 @@ export class SharedFiles {
         readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
       }
     } catch (error) {
-      throw new ArchiveError('GENERIC', `the file can't be read: ${facts}: ${toError(error).message}`);
+      throw new ArchiveError('GENERIC', `the file can't be read: ${details}: ${toError(error).message}`);
     }
     if (readLength > 0) {
       share.readNs = clock.nanoTime();

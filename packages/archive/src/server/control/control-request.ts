@@ -5,7 +5,7 @@ import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { Rights } from '../rules/rights.ts';
-import type { RecordingSignalFacts } from './control-responses.ts';
+import type { RecordingSignalInfo } from './control-responses.ts';
 import type { Completion, ControlSession } from './control-session.ts';
 
 export class ControlRequest {
@@ -17,7 +17,7 @@ export class ControlRequest {
   timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
   #isAnswered = false;
 
-  constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.facts.image) {
+  constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.info.image) {
     this.session = session;
     this.correlationId = correlationId;
     this.image = image;
@@ -25,11 +25,11 @@ export class ControlRequest {
 
   /** Whose limits the request counts towards. */
   get identity(): Identity {
-    return this.session.facts.image.identity;
+    return this.session.info.image.identity;
   }
 
   get rights(): Rights {
-    return this.session.facts.rights;
+    return this.session.info.rights;
   }
 
   get isAnswered(): boolean {
@@ -56,7 +56,7 @@ export class ControlRequest {
 
   /** Sends a recording signal that results from the request. */
   signal(
-    signal: RecordingSignalFacts['signal'],
+    signal: RecordingSignalInfo['signal'],
     recordingId: number,
     { subscriptionId = -1, position = -1 } = {},
   ): void {

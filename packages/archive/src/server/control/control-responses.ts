@@ -114,7 +114,7 @@ const MAX_ERROR_MESSAGE_LENGTH = 2048;
 const BUFFER_LENGTH = 16 * 1024;
 
 /** The fields of a recording signal. */
-export interface RecordingSignalFacts {
+export interface RecordingSignalInfo {
   /** Correlation id of the request that began the recording, replication or deletion. */
   readonly correlationId: number | bigint;
   readonly recordingId: number;
@@ -181,8 +181,8 @@ export class ControlResponses extends ResponseChannel {
     this.send(buffer, this.#encodeResponse(correlationId, 'SUBSCRIPTION_UNKNOWN', 0));
   }
 
-  signal({ signal, ...facts }: RecordingSignalFacts): void {
-    const values = { controlSessionId: this.#controlSessionId, ...facts, signal: RecordingSignal[signal] };
+  signal({ signal, ...info }: RecordingSignalInfo): void {
+    const values = { controlSessionId: this.#controlSessionId, ...info, signal: RecordingSignal[signal] };
     const length = signalEvent.wrapAndApplyHeader(buffer, 0).set(values).encodedLength;
     if (this.#events.isOn.RECORDING_SIGNAL) {
       this.#events.logMessage('RECORDING_SIGNAL', buffer, 0, length);

@@ -46,7 +46,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 const NO_PRINCIPAL = new Uint8Array(0);
 
 export class ControlSession implements Session, SessionProxy {
-  readonly facts: ControlSessionFacts;
+  readonly info: ControlSessionInfo;
   readonly authentication: Authentication;
   readonly order: RequestOrder;
   /** The client's principal, from the authenticator. */
@@ -73,25 +73,25 @@ export class ControlSession implements Session, SessionProxy {
 
   constructor(
     dependencies: ConductorDependencies,
-    facts: ControlSessionFacts,
+    info: ControlSessionInfo,
     onClosed: (session: ControlSession) => void,
   ) {
     const { events, platform, config } = dependencies;
-    this.facts = facts;
+    this.info = info;
     this.order = new RequestOrder(platform.clock);
-    this.authentication = new Authentication(dependencies, this, facts.image.identity);
+    this.authentication = new Authentication(dependencies, this, info.image.identity);
     this.#dependencies = dependencies;
     this.#onClosed = onClosed;
-    this.#correlationId = facts.correlationId;
-    this.#link = new ClientLink(dependencies, facts);
+    this.#correlationId = info.correlationId;
+    this.#link = new ClientLink(dependencies, info);
     this.#deadlineNs = platform.clock.nanoTime() + config.connectTimeoutNs;
     this.#state = new StateMachine(
-      `control-session-${facts.controlSessionId}`,
+      `control-session-${info.controlSessionId}`,
       ALLOWED,
       'INIT',
       (oldState, newState) => {
         if (events.isOn.CONTROL_SESSION_STATE_CHANGE) {
-          const { controlSessionId } = facts;
+          const { controlSessionId } = info;
           events.log('CONTROL_SESSION_STATE_CHANGE', { oldState, newState, controlSessionId, reason: this.#endReason });
         }
       },
@@ -99,7 +99,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   get sessionId(): number {
-    return this.facts.controlSessionId;
+    return this.info.controlSessionId;
   }
 
   get isDone(): boolean {
@@ -168,7 +168,7 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   doWork(nowNs: number): number {
-    if (this.facts.image.isClosed) {
+    if (this.info.image.isClosed) {
       this.end('request image is gone');
     }
     if (this.isDone) {
@@ -263,8 +263,8 @@ export class ControlSession implements Session, SessionProxy {
     } else if (state === 'REJECTED') {
       const { value } = ARCHIVE_ERROR_CODES.AUTHENTICATION_REJECTED;
       this.responses.tryError(this.#correlationId, value, 'authentication rejected');
-    } else if (this.facts.problem !== undefined) {
-      this.responses.tryError(this.#correlationId, this.sessionId, this.facts.problem);
+    } else if (this.info.problem !== undefined) {
+      this.responses.tryError(this.#correlationId, this.sessionId, this.info.problem);
     } else {
       this.authentication.poll();
     }
@@ -292,8 +292,8 @@ export class ControlSession implements Session, SessionProxy {
   #onTimeout(): void {
     const timeoutMs = this.#dependencies.config.connectTimeoutNs / NS_PER_MS;
     const state = this.#state.current;
-    if (state === 'REJECTED' || this.facts.problem !== undefined) {
-      this.end(this.facts.problem ?? 'authentication rejected', true);
+    if (state === 'REJECTED' || this.info.problem !== undefined) {
+      this.end(this.info.problem ?? 'authentication rejected', true);
     } else if (state === 'ACTIVE') {
       this.end(`failed to send response for more than connectTimeoutMs=${timeoutMs}`, true);
     } else {
@@ -302,24 +302,24 @@ export class ControlSession implements Session, SessionProxy {
   }
 
   #reportFault(): void {
-    const { image, responseChannel, responseStreamId } = this.facts;
+    const { image, responseChannel, responseStreamId } = this.info;
     const { onError, warn } = this.#dependencies;
     if (!image.isClosed) {
       image.reject(this.#endReason).catch(onError);
     }
-    const facts = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
+    const details = `controlSessionId=${this.sessionId} (controlResponseStreamId=${responseStreamId} controlResponseChannel=${responseChannel})`;
     warn(
       image.identity,
-      () => new AeronError('ARCHIVE', `${facts} terminated: ${this.#endReason}`, { category: 'WARN' }),
+      () => new AeronError('ARCHIVE', `${details} terminated: ${this.#endReason}`, { category: 'WARN' }),
     );
   }
 }
 
 // The resources that a control session holds at the media driver: the publication to the client, and a counter with
-// facts about the client.
+// details about the client.
 
 /** A client that wants to connect. */
-export interface ControlSessionFacts {
+export interface ControlSessionInfo {
   readonly controlSessionId: number;
   /** Correlation id of the connect request. */
   readonly correlationId: number | bigint;
@@ -341,8 +341,8 @@ class ClientLink {
   #publication: ExclusivePublication | undefined;
   #counter: Counter | undefined;
 
-  constructor(dependencies: ConductorDependencies, facts: ControlSessionFacts) {
-    const { controlSessionId, responseChannel, responseStreamId, image, clientInfo } = facts;
+  constructor(dependencies: ConductorDependencies, session: ControlSessionInfo) {
+    const { controlSessionId, responseChannel, responseStreamId, image, clientInfo } = session;
     const { aeron, archiveId } = dependencies;
     const source = `sourceIdentity=${image.sourceIdentity} sessionId=${image.sessionId}`;
     const info = clientInfo === '' ? source : `${clientInfo} ${source}`;

@@ -33,7 +33,7 @@ const ALLOWED: Transitions<State> = {
   STOPPED: [],
 };
 
-export interface ActiveRecordingFacts {
+export interface ActiveRecordingInfo {
   /** The catalog entry, which is already active. */
   readonly recording: RecordingDescriptor;
   readonly image: Image;
@@ -47,7 +47,7 @@ export class ActiveRecording implements Session {
   readonly #dependencies: ConductorDependencies;
   /** The request that started the recording. */
   readonly #request: ControlRequest;
-  readonly #facts: ActiveRecordingFacts;
+  readonly #info: ActiveRecordingInfo;
   readonly #state: StateMachine<State>;
   #policy: SyncPolicy | undefined;
   #pendingCounter: PendingResource<Counter> | undefined;
@@ -59,24 +59,24 @@ export class ActiveRecording implements Session {
   #reason = '';
   #isStopWanted = false;
 
-  constructor(dependencies: ConductorDependencies, request: ControlRequest, facts: ActiveRecordingFacts) {
-    const { recordingId } = facts.recording;
+  constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveRecordingInfo) {
+    const { recordingId } = info.recording;
     this.#dependencies = dependencies;
     this.#request = request;
-    this.#facts = facts;
-    this.#announcedPosition = facts.image.joinPosition;
+    this.#info = info;
+    this.#announcedPosition = info.image.joinPosition;
     this.#state = new StateMachine<State>(`recording-${recordingId}`, ALLOWED, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
   }
 
   get recordingId(): number {
-    return this.#facts.recording.recordingId;
+    return this.#info.recording.recordingId;
   }
 
   /** The position up to which the recording is written. */
   get position(): number {
-    return this.#stopPosition ?? this.#counter?.get() ?? this.#facts.image.joinPosition;
+    return this.#stopPosition ?? this.#counter?.get() ?? this.#info.image.joinPosition;
   }
 
   /** Whether a replication writes the time index. */
@@ -169,10 +169,10 @@ export class ActiveRecording implements Session {
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
-      recordingEvents?.stopped(this.recordingId, this.#facts.image.joinPosition, stopPosition);
+      recordingEvents?.stopped(this.recordingId, this.#info.image.joinPosition, stopPosition);
     }
     this.#pendingCounter?.cancel();
-    this.#facts.onStopped(this);
+    this.#info.onStopped(this);
   }
 
   /** Begins the epoch of a protected recording, and the sync of data that was recorded without syncs. */
@@ -205,23 +205,23 @@ export class ActiveRecording implements Session {
     const needsEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
     return (
       (!needsEntry || catalog.pollDurable(this.recordingId)) &&
-      (syncLevel === 0 || durability.poll(this.#facts.recording, this.position) >= this.position)
+      (syncLevel === 0 || durability.poll(this.#info.recording, this.position) >= this.position)
     );
   }
 
   #addCounter(): PendingResource<Counter> {
-    const { recordingId, streamId, strippedChannel } = this.#facts.recording;
-    const { sessionId, sourceIdentity } = this.#facts.image;
+    const { recordingId, streamId, strippedChannel } = this.#info.recording;
+    const { sessionId, sourceIdentity } = this.#info.image;
     const details = { recordingId, sessionId, streamId, strippedChannel, sourceIdentity };
     return addCounter(this.#dependencies.aeron, recordingCounter(details, this.#dependencies.archiveId));
   }
 
   #start(counter: Counter, policy: SyncPolicy): void {
-    const { image, recording } = this.#facts;
+    const { image, recording } = this.#info;
     const { joinPosition, subscriberPositionId } = image;
     const { aeron, durability, recorder, recordingEvents, sessions } = this.#dependencies;
     counter.set(joinPosition);
-    this.#signal(this.#facts.startSignal, joinPosition);
+    this.#signal(this.#info.startSignal, joinPosition);
     recordingEvents?.started(recording, image);
     this.#state.transition('RECORDING');
     recorder.send({
@@ -242,14 +242,14 @@ export class ActiveRecording implements Session {
     if (recordingEvents === undefined || position === this.#announcedPosition) {
       return 0;
     }
-    if (recordingEvents.progress(this.recordingId, this.#facts.image.joinPosition, position)) {
+    if (recordingEvents.progress(this.recordingId, this.#info.image.joinPosition, position)) {
       this.#announcedPosition = position;
     }
     return 1;
   }
 
   #signal(signal: 'START' | 'EXTEND' | 'STOP', position: number): void {
-    const { registrationId: subscriptionId } = this.#facts.image.subscription;
+    const { registrationId: subscriptionId } = this.#info.image.subscription;
     this.#request.signal(signal, this.recordingId, { subscriptionId, position });
   }
 

@@ -85,15 +85,15 @@ export class Listings {
   ): void {
     const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
     request.session.checkNotListing();
-    const visible = this.#recordings.subscriptions.filter(({ facts }) => request.rights.mayRead(facts));
+    const visible = this.#recordings.subscriptions.filter(({ info }) => request.rights.mayRead(info));
     if (pseudoIndex < 0 || pseudoIndex >= visible.length || count <= 0) {
       onEnd();
       return;
     }
     const wanted = visible
       .slice(pseudoIndex)
-      .filter(({ facts }) => streamId === undefined || facts.streamId === streamId)
-      .filter(({ facts }) => facts.channel.includes(channelFragment));
+      .filter(({ info }) => streamId === undefined || info.streamId === streamId)
+      .filter(({ info }) => info.channel.includes(channelFragment));
     const nextItem = (): EncodeItem | undefined => {
       const subscription = wanted.shift();
       return subscription === undefined ? undefined : subscriptionItem(request, subscription);
@@ -110,15 +110,15 @@ function recordingItem({ correlationId }: ControlRequest, recording: RecordingDe
 
 function subscriptionItem(
   { correlationId }: ControlRequest,
-  { facts, registrationId }: RecordingSubscription,
+  { info, registrationId }: RecordingSubscription,
 ): EncodeItem {
   return (target: AtomicBuffer, controlSessionId: number) =>
     subscriptionDescriptor.wrapAndApplyHeader(target, 0).set({
       controlSessionId,
       correlationId,
       subscriptionId: registrationId,
-      streamId: facts.streamId,
-      strippedChannel: facts.channel,
+      streamId: info.streamId,
+      strippedChannel: info.channel,
     }).encodedLength;
 }
 

@@ -103,7 +103,7 @@ class Places {
   tryTake({ identity }: ControlRequest): boolean {
     for (const [session, count] of this.#unsentCounts) {
       if (session.isDone || !session.isBlocked) {
-        this.#ledger.release(session.facts.image.identity, count);
+        this.#ledger.release(session.info.image.identity, count);
         this.#unsentCounts.delete(session);
       }
     }

@@ -13,7 +13,7 @@ import type { ControlRequest } from '../control/control-request.ts';
 import { checkExtension, knownRecording } from '../rules/recording-rules.ts';
 import { ActiveRecording } from './active-recording.ts';
 
-export interface RecordingSubscriptionFacts {
+export interface RecordingSubscriptionInfo {
   /** Identifies the stream: see `recordingKey`. */
   readonly key: string;
   /** The channel that the archive subscribes to. */
@@ -34,7 +34,7 @@ export interface RecordingSubscriptionFacts {
 }
 
 export class RecordingSubscription implements Session {
-  readonly facts: RecordingSubscriptionFacts;
+  readonly info: RecordingSubscriptionInfo;
   readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
   readonly #onClosed: (subscription: RecordingSubscription) => void;
@@ -51,14 +51,14 @@ export class RecordingSubscription implements Session {
   constructor(
     dependencies: ConductorDependencies,
     request: ControlRequest,
-    facts: RecordingSubscriptionFacts,
+    info: RecordingSubscriptionInfo,
     onClosed: (subscription: RecordingSubscription) => void,
   ) {
-    this.facts = facts;
+    this.info = info;
     this.#dependencies = dependencies;
     this.#request = request;
     this.#onClosed = onClosed;
-    this.#pending = addSubscription(dependencies.aeron, facts.channel, facts.streamId, {
+    this.#pending = addSubscription(dependencies.aeron, info.channel, info.streamId, {
       availableImageHandler: (image) => this.#images.push(image),
       unavailableImageHandler: null,
     });
@@ -139,7 +139,7 @@ export class RecordingSubscription implements Session {
   close(): void {
     if (!this.#request.isAnswered) {
       this.#request.fail(
-        new ArchiveError('GENERIC', `recording was stopped before it began: channel=${this.facts.channel}`),
+        new ArchiveError('GENERIC', `recording was stopped before it began: channel=${this.info.channel}`),
       );
     }
     this.#pending.cancel();
@@ -150,7 +150,7 @@ export class RecordingSubscription implements Session {
   #record(image: Image): void {
     try {
       const recording = this.#recordingOf(image);
-      const startSignal = this.facts.extendedRecordingId === undefined ? 'START' : 'EXTEND';
+      const startSignal = this.info.extendedRecordingId === undefined ? 'START' : 'EXTEND';
       const onStopped = (stopped: ActiveRecording): void => this.#onRecordingStopped(stopped);
       const session = new ActiveRecording(this.#dependencies, this.#request, {
         recording,
@@ -167,7 +167,7 @@ export class RecordingSubscription implements Session {
           ? new ArchiveError(error.errorCode, error.message, { category: 'WARN' })
           : toError(error),
       );
-      if (this.facts.isAutoStop) {
+      if (this.info.isAutoStop) {
         this.stop('recording could not start');
       }
     }
@@ -176,12 +176,12 @@ export class RecordingSubscription implements Session {
   /** The entry in the catalog, which is active from now on. */
   #recordingOf(image: Image): RecordingDescriptor {
     const { catalog, config, platform } = this.#dependencies;
-    const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.facts;
+    const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;
     const { sessionId, initialTermId, termBufferLength, mtuLength, sourceIdentity } = image;
     if (extendedRecordingId !== undefined) {
       const recording = knownRecording(catalog, extendedRecordingId);
       checkExtension(recording, image);
-      this.facts.checkEndIdle(extendedRecordingId);
+      this.info.checkEndIdle(extendedRecordingId);
       this.#dependencies.durability.prepareExtension(recording);
       const { session, correlationId } = this.#request;
       return catalog.update(extendedRecordingId, {
@@ -203,13 +203,13 @@ export class RecordingSubscription implements Session {
       streamId,
       strippedChannel,
       originalChannel,
-      sourceIdentity: withOwner(sourceIdentity, this.facts.owner),
+      sourceIdentity: withOwner(sourceIdentity, this.info.owner),
     });
   }
 
   #onRecordingStopped(recording: ActiveRecording): void {
     this.#recordings.delete(recording);
-    if (this.facts.isAutoStop) {
+    if (this.info.isAutoStop) {
       this.stop('recording stopped');
     }
   }

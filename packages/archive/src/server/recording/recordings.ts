@@ -96,13 +96,13 @@ export class Recordings {
     const key = requested.key ?? recordingKey(streamId, uri);
     // Two owners may record the same channel, because each gets only its own publications. Otherwise one could block
     // the other.
-    if (this.subscriptions.some(({ facts }) => facts.key === key && facts.owner === owner)) {
+    if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
       throw new ArchiveError('ACTIVE_SUBSCRIPTION', `recording exists for streamId=${streamId} channel=${channel}`);
     }
     const stripped = strippedChannel(uri);
     checkDescribable(stripped, channel);
     const subscribed = rights.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
-    const facts = {
+    const info = {
       key,
       owner,
       channel: isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed,
@@ -114,7 +114,7 @@ export class Recordings {
       checkEndIdle: (recordingId: number) => this.#deletions.checkEndIdle(recordingId),
     };
     const onClosed = (closed: RecordingSubscription): void => void this.#subscriptions.delete(closed);
-    const subscription = new RecordingSubscription(this.#dependencies, request, facts, onClosed);
+    const subscription = new RecordingSubscription(this.#dependencies, request, info, onClosed);
     this.#subscriptions.add(subscription);
     this.#owners.set(subscription, request.identity);
     this.#dependencies.sessions.add(subscription);
@@ -124,8 +124,8 @@ export class Recordings {
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
   stopChannel(request: ControlRequest, channel: string, streamId: number): Completion {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
-    const matching = this.subscriptions.filter(({ facts }) => facts.key === key && request.rights.mayChange(facts));
-    const subscription = matching.find(({ facts }) => facts.owner === request.rights.name) ?? matching[0];
+    const matching = this.subscriptions.filter(({ info }) => info.key === key && request.rights.mayChange(info));
+    const subscription = matching.find(({ info }) => info.owner === request.rights.name) ?? matching[0];
     if (subscription === undefined) {
       throw new ArchiveError('UNKNOWN_SUBSCRIPTION', `no recording found for streamId=${streamId} channel=${channel}`);
     }
@@ -242,8 +242,8 @@ export class Recordings {
   #checkExtendable(recordingId: number, streamId: number): void {
     const recording = knownRecording(this.#dependencies.catalog, recordingId);
     if (recording.streamId !== streamId) {
-      const facts = `with streamId=${streamId} for existing streamId=${recording.streamId}`;
-      throw new ArchiveError('UNKNOWN_RECORDING', `cannot extend recording ${recordingId} ${facts}`);
+      const details = `with streamId=${streamId} for existing streamId=${recording.streamId}`;
+      throw new ArchiveError('UNKNOWN_RECORDING', `cannot extend recording ${recordingId} ${details}`);
     }
     if (this.find(recordingId) !== undefined) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
@@ -264,8 +264,8 @@ export class Recordings {
       ? Math.floor(CLUSTER_THRESHOLD_SHARE * lowStorageSpaceThreshold)
       : lowStorageSpaceThreshold;
     if (usableSpace <= threshold) {
-      const facts = `threshold=${threshold} <= usableSpace=${usableSpace}`;
-      throw new ArchiveError('STORAGE_SPACE', `low storage ${facts}: directory=${archiveDirectoryName}`);
+      const details = `threshold=${threshold} <= usableSpace=${usableSpace}`;
+      throw new ArchiveError('STORAGE_SPACE', `low storage ${details}: directory=${archiveDirectoryName}`);
     }
   }
 }
@@ -275,10 +275,10 @@ function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: num
 }
 
 /** The request names only an id, so the authorisation service has not seen stream and channel yet. */
-function mayStop({ rights, session }: ControlRequest, { facts }: RecordingSubscription): boolean {
+function mayStop({ rights, session }: ControlRequest, { info }: RecordingSubscription): boolean {
   const { templateId } = ARCHIVE_SCHEMA.messages.StopRecordingSubscriptionRequest;
   return (
-    rights.mayChange(facts) &&
-    session.isAuthorised(templateId, { streamId: facts.streamId, channel: facts.originalChannel })
+    rights.mayChange(info) &&
+    session.isAuthorised(templateId, { streamId: info.streamId, channel: info.originalChannel })
   );
 }

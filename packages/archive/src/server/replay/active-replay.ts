@@ -33,7 +33,7 @@ const ALLOWED: Transitions<State> = {
 
 const SESSION_ID_BITS = 32;
 
-export interface ActiveReplayFacts {
+export interface ActiveReplayInfo {
   /** Makes the id of the replay unique. */
   readonly replayId: number;
   readonly recording: RecordingDescriptor;
@@ -52,7 +52,7 @@ export interface ActiveReplayFacts {
 }
 
 export class ActiveReplay implements Session {
-  readonly facts: ActiveReplayFacts;
+  readonly info: ActiveReplayInfo;
   readonly #dependencies: ConductorDependencies;
   readonly #request: ControlRequest;
   readonly #pending: PendingResource<ExclusivePublication>;
@@ -62,12 +62,12 @@ export class ActiveReplay implements Session {
   #isComplete = false;
   #reason = '';
 
-  constructor(dependencies: ConductorDependencies, request: ControlRequest, facts: ActiveReplayFacts) {
-    this.facts = facts;
+  constructor(dependencies: ConductorDependencies, request: ControlRequest, info: ActiveReplayInfo) {
+    this.info = info;
     this.#dependencies = dependencies;
     this.#request = request;
-    this.#pending = addPublication(dependencies.aeron, facts.channel, facts.streamId);
-    this.#state = new StateMachine<State>(`replay-${facts.replayId}`, ALLOWED, 'INIT', (oldState, newState) =>
+    this.#pending = addPublication(dependencies.aeron, info.channel, info.streamId);
+    this.#state = new StateMachine<State>(`replay-${info.replayId}`, ALLOWED, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
   }
@@ -82,7 +82,7 @@ export class ActiveReplay implements Session {
 
   /** Everything before it was sent, and is not needed any more. */
   get position(): number {
-    const { range } = this.facts;
+    const { range } = this.info;
     const publication = this.#publication;
     return publication === undefined
       ? range.replayPosition
@@ -117,7 +117,7 @@ export class ActiveReplay implements Session {
   }
 
   fail(error: Error): void {
-    const { recordingId } = this.facts.recording;
+    const { recordingId } = this.info.recording;
     this.#reason = error.message;
     const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_ERROR) {
@@ -136,7 +136,7 @@ export class ActiveReplay implements Session {
   }
 
   doWork(nowNs: number): number {
-    if (this.#publication !== undefined || this.isDone || this.facts.isRecordingStarting()) {
+    if (this.#publication !== undefined || this.isDone || this.info.isRecordingStarting()) {
       return 0;
     }
     this.#publication = this.#pending.poll(nowNs);
@@ -153,17 +153,17 @@ export class ActiveReplay implements Session {
     // it repeats the request after a lost connection.
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
     if (hasOwnEnd && !this.#request.isAnswered) {
-      const { recordingId } = this.facts.recording;
+      const { recordingId } = this.info.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
     // A revoke signals the end of the stream. Without it, a backlog would go to the next subscriber at that endpoint.
-    if (this.#isComplete || !(this.facts.signalsEndOfStream || this.#hasBacklog())) {
+    if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {
       this.#publication?.revoke();
     }
     this.#pending.cancel();
-    this.facts.onClosed(this);
+    this.info.onClosed(this);
   }
 
   /** Whether the publication has data that flow control does not let the sender send. */
@@ -177,7 +177,7 @@ export class ActiveReplay implements Session {
   }
 
   #start(publication: ExclusivePublication): void {
-    const { recording, range, replayId, fileIoMaxLength } = this.facts;
+    const { recording, range, replayId, fileIoMaxLength } = this.info;
     const { recordingId, startPosition, streamId, segmentFileLength, termBufferLength, initialTermId } = recording;
     const replaySessionId = (BigInt(replayId) << BigInt(SESSION_ID_BITS)) | BigInt(publication.sessionId >>> 0);
     this.#replaySessionId = replaySessionId;
@@ -187,7 +187,7 @@ export class ActiveReplay implements Session {
       recordingId,
       replayPosition: range.replayPosition,
       replayLimit: range.replayLimit,
-      readLimit: this.facts.readLimit(),
+      readLimit: this.info.readLimit(),
       logFile: publication.logBuffers.path,
       publicationLimitId: publication.positionLimitId,
       fileIoMaxLength,
@@ -213,7 +213,7 @@ export class ActiveReplay implements Session {
   #logTransition(oldState: State, newState: State): void {
     const { events } = this.#dependencies;
     if (events.isOn.REPLAY_SESSION_STATE_CHANGE) {
-      const { recording, range } = this.facts;
+      const { recording, range } = this.info;
       events.log('REPLAY_SESSION_STATE_CHANGE', {
         oldState,
         newState,
@@ -227,8 +227,8 @@ export class ActiveReplay implements Session {
 
   /** Names the client, because operators see this text when a running replay keeps a recording from being changed. */
   toString(): string {
-    const { channel, streamId } = this.facts;
-    const { controlSessionId, image, clientInfo } = this.#request.session.facts;
+    const { channel, streamId } = this.info;
+    const { controlSessionId, image, clientInfo } = this.#request.session.info;
     const client = `controlSessionId=${controlSessionId} sourceIdentity=${image.sourceIdentity} clientInfo=(${clientInfo})`;
     return `replaySessionId=${this.#replaySessionId} position=${this.position} streamId=${streamId} channel=${channel} ${client}`;
   }

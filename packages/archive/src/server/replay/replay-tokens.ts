@@ -45,7 +45,7 @@ export class ReplayTokens {
   /** A token for replays of one recording. @throws ArchiveError GENERIC if the client asks too often. */
   issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
-    const { identity } = session.facts.image;
+    const { identity } = session.info.image;
     if (!this.#ledger.spend(identity, nowNs / NS_PER_MS)) {
       throw new ArchiveError('GENERIC', `too many replay tokens in one second: identity=${identity}: ask again later`);
     }

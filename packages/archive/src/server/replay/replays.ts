@@ -24,7 +24,7 @@ import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
 import { ownedOf, subjectOf } from '../rules/rights.ts';
-import { ActiveReplay, type ActiveReplayFacts } from './active-replay.ts';
+import { ActiveReplay, type ActiveReplayInfo } from './active-replay.ts';
 
 /** A part of a recording that a client wants. */
 export interface RequestedReplay {
@@ -77,7 +77,7 @@ export class Replays {
 
   /** Replays of a recording that have not ended. */
   of(recordingId: number): readonly ActiveReplay[] {
-    return [...this.#sessions].filter(({ facts, isDone }) => facts.recording.recordingId === recordingId && !isDone);
+    return [...this.#sessions].filter(({ info, isDone }) => info.recording.recordingId === recordingId && !isDone);
   }
 
   /**
@@ -134,7 +134,7 @@ export class Replays {
     const replay = this.#find(reply.replaySessionId);
     replay?.onReply(reply);
     if (replay !== undefined && reply.type === 'replayEnded' && reply.error !== undefined) {
-      this.#integrity.onReplayFailed(replay.facts.recording.recordingId, reply.position);
+      this.#integrity.onReplayFailed(replay.info.recording.recordingId, reply.position);
     }
   }
 
@@ -144,7 +144,7 @@ export class Replays {
     name: 'StopReplayRequest' | 'StopAllReplaysRequest',
     replay: ActiveReplay,
   ): boolean {
-    const { recording, channel } = replay.facts;
+    const { recording, channel } = replay.info;
     return (
       (rights.mayStopFor(this.#owners.get(replay)) || rights.mayChange(ownedOf(recording))) &&
       session.isAuthorised(ARCHIVE_SCHEMA.messages[name].templateId, subjectOf(recording, channel))
@@ -200,7 +200,7 @@ export class Replays {
     recording: RecordingDescriptor,
     position: number,
     { identity, rights }: ControlRequest,
-  ): Pick<ActiveReplayFacts, 'channel' | 'signalsEndOfStream'> {
+  ): Pick<ActiveReplayInfo, 'channel' | 'signalsEndOfStream'> {
     const { initialTermId, termBufferLength, mtuLength } = recording;
     try {
       const uri = ChannelUri.parse(requested.channel);

@@ -40,7 +40,7 @@ export function* compareEnd(
     return;
   }
   const { platform, config } = dependencies;
-  const facts = `comparedFrom=${span[0]} stopPosition=${span[1]}`;
+  const details = `comparedFrom=${span[0]} stopPosition=${span[1]}`;
   const deadlineNs = platform.clock.nanoTime() + config.replicationTimeoutNs;
   const task = isInSource(source, recording.recordingId, plan, span);
   try {
@@ -49,12 +49,12 @@ export function* compareEnd(
       yield 'REPLICATE_DESCRIPTOR';
     }
     if (!step.done || step.value === undefined) {
-      throw new AeronError('TIMEOUT', `the source archive does not replay the end of the copy: ${facts}`);
+      throw new AeronError('TIMEOUT', `the source archive does not replay the end of the copy: ${details}`);
     }
     if (!step.value) {
       const text = `source recording ${recording.recordingId} does not continue recording ${destination.recordingId}`;
       const advice = 'The source was restored or truncated. Replicate it into a new recording';
-      throw new ArchiveError('GENERIC', `${text}: their data differs: ${facts}. ${advice}`);
+      throw new ArchiveError('GENERIC', `${text}: their data differs: ${details}. ${advice}`);
     }
   } finally {
     task.return(undefined);

@@ -99,8 +99,8 @@ export class CopiedTimes {
       this.#timedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
     } catch (thrown) {
       this.#hasFailed = true;
-      const facts = `recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
-      const text = `a copy lacks its times from this position on, until it is replicated again: ${facts}`;
+      const details = `recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
+      const text = `a copy lacks its times from this position on, until it is replicated again: ${details}`;
       onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
     }
     return this.#timedPosition > position;

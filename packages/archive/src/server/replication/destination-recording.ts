@@ -9,7 +9,7 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 
 /** Fields that must be equal before one recording can continue the other. */
-const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
+const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
 
 /**
  * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like
@@ -27,9 +27,9 @@ export function prepareDestination(
   isOfMember: boolean,
 ): RecordingDescriptor {
   const { catalog } = dependencies;
-  const { recordingId, ...facts } = source;
+  const { recordingId, ...info } = source;
   const { startPosition, startTimestamp } = source;
-  const empty = { ...facts, stopPosition: startPosition, stopTimestamp: startTimestamp };
+  const empty = { ...info, stopPosition: startPosition, stopTimestamp: startTimestamp };
   if (dstRecordingId === NULL_VALUE) {
     return catalog.add(empty);
   }
@@ -59,7 +59,7 @@ function deleteEmptySegment({ store }: ConductorDependencies, recording: Recordi
 }
 
 function checkContinuation(destination: RecordingDescriptor, source: SourceDescriptor): void {
-  const differences = SHARED_FACTS.filter((name) => destination[name] !== source[name]).map(
+  const differences = SHARED_INFO.filter((name) => destination[name] !== source[name]).map(
     (name) => `${name}=${source[name]} expected=${destination[name]}`,
   );
   const { stopPosition, recordingId } = destination;

@@ -305,7 +305,7 @@ export class ReplicationSession implements Session {
 
   #logDone(
     image: Image | undefined,
-    facts: { srcStopPosition: number; replayPosition: number; isSynced: boolean },
+    info: { srcStopPosition: number; replayPosition: number; isSynced: boolean },
   ): void {
     const { events } = this.#dependencies;
     if (events.isOn.REPLICATION_SESSION_DONE) {
@@ -319,7 +319,7 @@ export class ReplicationSession implements Session {
         position: this.#position,
         isClosed: image === undefined,
         isEndOfStream: image?.isEndOfStream ?? true,
-        ...facts,
+        ...info,
       });
     }
   }

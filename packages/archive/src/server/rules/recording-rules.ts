@@ -25,10 +25,10 @@ export function knownRecording(catalog: Pick<Catalog, 'find'>, recordingId: numb
 
 // Checks whether a stream continues a recording. Pure function.
 
-type StreamFacts = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
+type StreamInfo = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
 
 /** The field of the recording with which each of them is compared. */
-const RECORDED_NAMES: Readonly<Record<keyof StreamFacts, keyof RecordingDescriptor>> = {
+const RECORDED_NAMES: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
   joinPosition: 'stopPosition',
   initialTermId: 'initialTermId',
   termBufferLength: 'termBufferLength',
@@ -39,12 +39,12 @@ const RECORDED_NAMES: Readonly<Record<keyof StreamFacts, keyof RecordingDescript
  * @throws ArchiveError ACTIVE_RECORDING, or INVALID_EXTENSION that names every difference and says how to add the
  * publication.
  */
-export function checkExtension(recording: RecordingDescriptor, image: StreamFacts): void {
+export function checkExtension(recording: RecordingDescriptor, image: StreamInfo): void {
   const { recordingId } = recording;
   if (recording.stopPosition === NULL_POSITION) {
     throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
   }
-  const differences = (Object.keys(RECORDED_NAMES) as (keyof StreamFacts)[])
+  const differences = (Object.keys(RECORDED_NAMES) as (keyof StreamInfo)[])
     .map((name) => ({ name, recorded: RECORDED_NAMES[name] }))
     .filter(({ name, recorded }) => image[name] !== recording[recorded])
     .map(({ name, recorded }) => `image.${name}=${image[name]} != rec.${recorded}=${recording[recorded]}`);

@@ -60,8 +60,8 @@ export function replayRange(
     throw new ArchiveError('EMPTY_RECORDING', text);
   }
   if (length < REPLAY_ALL_AND_STOP) {
-    const facts = `replayLength=${length}, length=${length}, stopPosition=${endPosition}, replayPosition=${replayPosition}`;
-    throw new ArchiveError('GENERIC', `replay length must be positive: ${facts} for recording ${recordingId}`);
+    const details = `replayLength=${length}, length=${length}, stopPosition=${endPosition}, replayPosition=${replayPosition}`;
+    throw new ArchiveError('GENERIC', `replay length must be positive: ${details} for recording ${recordingId}`);
   }
   const lastPosition = isLive && length !== REPLAY_ALL_AND_STOP ? NO_LIMIT : endPosition;
   return { replayPosition, replayLimit: length < 0 ? lastPosition : Math.min(replayPosition + length, lastPosition) };

@@ -6,7 +6,7 @@ import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording
 import { segmentBasePosition } from '../../storage/segment-files.ts';
 
 /** Fields that must be equal before segments can move between two recordings, and their names in error texts. */
-const SHARED_FACTS = {
+const SHARED_INFO = {
   segmentFileLength: 'SegmentFileLength',
   termBufferLength: 'TermBufferLength',
   initialTermId: 'InitialTermId',
@@ -29,8 +29,8 @@ export function checkTruncate(recording: RecordingDescriptor, position: number):
   checkStopped(recording, 'truncate');
   const { startPosition, stopPosition } = recording;
   if (!(position >= startPosition && position <= stopPosition && position % FRAME_ALIGNMENT === 0)) {
-    const facts = `start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT}`;
-    throw new ArchiveError('INVALID_POSITION', `invalid position ${position}: ${facts}`);
+    const details = `start=${startPosition} stop=${stopPosition} alignment=${FRAME_ALIGNMENT}`;
+    throw new ArchiveError('INVALID_POSITION', `invalid position ${position}: ${details}`);
   }
 }
 
@@ -53,8 +53,8 @@ export function checkNewStart(recording: RecordingDescriptor, newStartPosition: 
     throw new ArchiveError('GENERIC', `invalid detach: ${start} lowerBound=${firstPosition}`);
   }
   if (newStartPosition > lastPosition) {
-    const facts = `upperBound=${lastPosition}`;
-    throw new ArchiveError('GENERIC', `invalid detach: in use, ${start} ${facts}`);
+    const details = `upperBound=${lastPosition}`;
+    throw new ArchiveError('GENERIC', `invalid detach: in use, ${start} ${details}`);
   }
 }
 
@@ -67,11 +67,11 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
   if (source.stopPosition === NULL_POSITION) {
     throw new ArchiveError('GENERIC', `recording ${source.recordingId} is still active`);
   }
-  const difference = (Object.keys(SHARED_FACTS) as (keyof typeof SHARED_FACTS)[]).find(
+  const difference = (Object.keys(SHARED_INFO) as (keyof typeof SHARED_INFO)[]).find(
     (name) => source[name] !== destination[name],
   );
   if (difference !== undefined) {
-    const name = SHARED_FACTS[difference];
+    const name = SHARED_INFO[difference];
     const values = `src${name}=${source[difference]} dst${name}=${destination[difference]}`;
     throw new ArchiveError('GENERIC', `invalid migrate: ${values}`);
   }
@@ -87,8 +87,8 @@ export function checkMigration(source: RecordingDescriptor, destination: Recordi
       const problem = `join position is not on segment boundary of ${label} recording`;
       const range = `startPosition=${recording.startPosition} stopPosition=${recording.stopPosition}`;
       const lengths = `termBufferLength=${recording.termBufferLength} segmentFileLength=${recording.segmentFileLength}`;
-      const facts = `seamPosition=${joinPosition} ${range} ${lengths}`;
-      throw new ArchiveError('GENERIC', `invalid migrate: ${problem} ${facts}`);
+      const details = `seamPosition=${joinPosition} ${range} ${lengths}`;
+      throw new ArchiveError('GENERIC', `invalid migrate: ${problem} ${details}`);
     }
   }
 }

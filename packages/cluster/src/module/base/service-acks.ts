@@ -51,8 +51,8 @@ export class ServiceAcks {
   onSnapshotWritten(snapshot: WrittenSnapshot): void {
     const written = this.#written[snapshot.serviceId];
     if (written === undefined) {
-      const facts = `serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
-      throw new AgentTerminationError(`an unknown service has written a snapshot: ${facts}`);
+      const details = `serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
+      throw new AgentTerminationError(`an unknown service has written a snapshot: ${details}`);
     }
     if (written.push(snapshot) > KEPT_SNAPSHOTS) {
       written.shift();
@@ -120,6 +120,6 @@ export class ServiceAcks {
 
 /** The state of the services is unknown now, so the member must end. */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: string): AgentTerminationError {
-  const facts = `serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
-  return new AgentTerminationError(`unexpected acknowledgement of a service: ${facts}: ${problem}`);
+  const details = `serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
+  return new AgentTerminationError(`unexpected acknowledgement of a service: ${details}: ${problem}`);
 }

@@ -31,8 +31,8 @@ export function* joinServices(
   yield* until('JOIN_SERVICES', () => serviceLink.send('JoinLog', request) || undefined);
   const { logPosition } = yield* awaitServices(serviceAcks);
   if (logPosition !== log.position) {
-    const facts = `logPosition=${logPosition} expected=${log.position}`;
-    throw new AeronError('CLUSTER', `the services joined the log at an unexpected position: ${facts}`);
+    const details = `logPosition=${logPosition} expected=${log.position}`;
+    throw new AeronError('CLUSTER', `the services joined the log at an unexpected position: ${details}`);
   }
 }
 

@@ -55,8 +55,8 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
     hasSynced,
   });
   if (!hasSynced) {
-    const facts = `position=${position} stopPosition=${stopPosition}`;
-    throw new AeronError('CLUSTER', `the copy of the log is incomplete: ${facts}`);
+    const details = `position=${position} stopPosition=${stopPosition}`;
+    throw new AeronError('CLUSTER', `the copy of the log is incomplete: ${details}`);
   }
   return { type: 'replicationEnded', position };
 }
@@ -91,8 +91,8 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
     return { type: 'liveLogMissed' };
   }
   if (image.joinPosition !== position) {
-    const facts = `joinPosition=${image.joinPosition} expected=${position}`;
-    throw new AeronError('LOG_GAP', `the log image does not begin at this member's append position: ${facts}`, {
+    const details = `joinPosition=${image.joinPosition} expected=${position}`;
+    throw new AeronError('LOG_GAP', `the log image does not begin at this member's append position: ${details}`, {
       category: 'WARN',
     });
   }
@@ -246,8 +246,8 @@ function* replayLog(dependencies: LogDependencies, { position, stopPosition }: R
     reader.image = image;
     yield* until('REPLAY_LOG', () => {
       if (image.isClosed && image.position < stopPosition) {
-        const facts = `position=${image.position} stopPosition=${stopPosition}`;
-        throw new AeronError('CLUSTER', `the replay of the log has ended too early: ${facts}`);
+        const details = `position=${image.position} stopPosition=${stopPosition}`;
+        throw new AeronError('CLUSTER', `the replay of the log has ended too early: ${details}`);
       }
       return image.position >= stopPosition || undefined;
     });

@@ -68,7 +68,7 @@ export class LogWatch {
     return { type: 'logAppended', publishedPosition };
   }
 
-  status(nowNs: number, facts: Pick<LocalStatus, 'hasHeardClient' | 'hasSnapshotAdvanced' | 'diskLevel'>): LocalStatus {
+  status(nowNs: number, info: Pick<LocalStatus, 'hasHeardClient' | 'hasSnapshotAdvanced' | 'diskLevel'>): LocalStatus {
     const { image } = this.#dependencies.reader;
     const { publication } = this.#dependencies.streams;
     const intervalMs = (nowNs - (this.#statusAtNs ?? nowNs)) / NS_PER_MS;
@@ -76,7 +76,7 @@ export class LogWatch {
     return {
       type: 'localStatus',
       intervalMs,
-      ...facts,
+      ...info,
       publishedPosition: publication?.position ?? 0,
       receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
     };

@@ -156,12 +156,12 @@ export function repairServiceMessages(
 ): void {
   for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
     const { serviceId, missingCount, loggedCount } = messages;
-    const facts = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
+    const details = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
     const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
     onError(
-      new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`),
+      new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${details}; ${advice}`),
     );
   }
 }

@@ -142,11 +142,11 @@ export class ServiceProgress {
     this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
     this.#stepCount = stepCount;
     this.#position = position;
-    const facts = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
+    const details = `serviceId=${serviceId} position=${position} commitPosition=${commitPosition} aeron.cluster.service.stall.timeout=${this.#timeoutNs / NS_PER_MS}ms`;
     if (this.#stalledChecks === CHECKS_PER_TIMEOUT / 2) {
-      this.#onWarning(new AeronError('CLUSTER', `a service does not read the log: ${facts}`, { category: 'WARN' }));
+      this.#onWarning(new AeronError('CLUSTER', `a service does not read the log: ${details}`, { category: 'WARN' }));
     } else if (this.#stalledChecks > CHECKS_PER_TIMEOUT) {
-      throw new AgentTerminationError(`a service hangs, so this member ends and another one will lead: ${facts}`);
+      throw new AgentTerminationError(`a service hangs, so this member ends and another one will lead: ${details}`);
     }
   }
 

@@ -181,8 +181,8 @@ export class DivergenceGuard {
     if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
       this.#reported.set(key, own.startPosition);
       const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
-      const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
-      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+      const details = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
+      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${details}`));
     }
   }
 
@@ -190,8 +190,8 @@ export class DivergenceGuard {
     const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
     const { digests } = this.#member;
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
-    const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
-    const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
+    const details = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
+    const reason = `${who}: ${DIFFERENCES[difference]}: ${details}`;
     readiness.report(SUBJECT, reason);
     try {
       const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };

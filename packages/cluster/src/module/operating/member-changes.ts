@@ -156,8 +156,8 @@ export class MemberChanges {
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
       return { code: 'ASK_AGAIN', text: view.problem === undefined ? ELECTING : `${view.problem}. ${NEEDS_LEADER}` };
     }
-    const facts = { leaderId: roster.memberId, idsInStep: view.followerIdsInStep };
-    const plan = planChange(roster.configuration, request, facts);
+    const info = { leaderId: roster.memberId, idsInStep: view.followerIdsInStep };
+    const plan = planChange(roster.configuration, request, info);
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
     }
@@ -189,8 +189,8 @@ export class MemberChanges {
       if (pending !== undefined) {
         pending.unansweredCount--;
       }
-      const facts = { text, memberId: targetId, ...(states.length > 0 && { states }) };
-      this.#onAnswer(Number(correlationId), { ...facts, code: ANSWER_CODES[code] ?? 'REFUSED' });
+      const info = { text, memberId: targetId, ...(states.length > 0 && { states }) };
+      this.#onAnswer(Number(correlationId), { ...info, code: ANSWER_CODES[code] ?? 'REFUSED' });
     } else {
       const request = requestOf(message);
       const text = `the key of a replica can't change the members: sender=${identity}. Run the command on a voter`;

@@ -20,7 +20,7 @@ const MAX_ENDPOINTS_LENGTH = 7000;
 /** Of the members that an error names. */
 const MAX_LIST_LENGTH = 1000;
 
-export interface LeaderFacts {
+export interface LeaderInfo {
   readonly leaderId: number;
   /** The other members that the leader hears, and that have caught up. */
   readonly idsInStep: readonly number[];
@@ -36,10 +36,10 @@ export type ChangePlan = { readonly text: string } & (
   | { readonly type: 'invalid' }
 );
 
-export function planChange(current: MemberConfiguration, request: MemberRequest, facts: LeaderFacts): ChangePlan {
+export function planChange(current: MemberConfiguration, request: MemberRequest, info: LeaderInfo): ChangePlan {
   try {
-    const plan = planGoal(current, request, facts);
-    return plan.type === 'change' ? (objection(current, plan.configuration, facts) ?? plan) : plan;
+    const plan = planGoal(current, request, info);
+    return plan.type === 'change' ? (objection(current, plan.configuration, info) ?? plan) : plan;
   } catch (error) {
     if (isAeronError(error, 'CONFIGURATION')) {
       return { type: 'invalid', text: error.message };
@@ -51,7 +51,7 @@ export function planChange(current: MemberConfiguration, request: MemberRequest,
 function planGoal(
   current: MemberConfiguration,
   { action, address, target }: MemberRequest,
-  facts: LeaderFacts,
+  info: LeaderInfo,
 ): ChangePlan {
   if (action === 'list') {
     return { type: 'done', text: '' };
@@ -91,7 +91,7 @@ function planGoal(
   if (member.role === 'voter') {
     return done(member);
   }
-  if (!facts.idsInStep.includes(id)) {
+  if (!info.idsInStep.includes(id)) {
     return { type: 'unsafe', text: `a member votes only when it runs and has caught up: memberId=${id}` };
   }
   const members = current.members.map((each) => (each === member ? { ...each, role: 'voter' as const } : each));
@@ -109,10 +109,10 @@ function planMove(
   }
   // Such a member would not end. It would announce its own endpoints again, and so undo each change.
   if (memberLike([member], moved) !== undefined) {
-    const facts = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
+    const details = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
     return {
       type: 'invalid',
-      text: `the member keeps its consensus endpoint: ${facts}. Restart it with its new endpoints instead`,
+      text: `the member keeps its consensus endpoint: ${details}. Restart it with its new endpoints instead`,
     };
   }
   return { type: 'change', configuration: withMove(current, moved), text: `moves member ${member.id} to ${address}` };
@@ -123,8 +123,8 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
   const added = memberAt(id, address);
   const known = memberLike(current.members, added);
   if (known !== undefined && role === 'standby' && known.role !== role) {
-    const facts = `memberId=${known.id} role=${known.role}`;
-    return { type: 'invalid', text: `the member at this address is no standby: ${facts}. Remove it first` };
+    const details = `memberId=${known.id} role=${known.role}`;
+    return { type: 'invalid', text: `the member at this address is no standby: ${details}. Remove it first` };
   }
   if (known !== undefined) {
     return done(known);
@@ -134,12 +134,8 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
   return { type: 'change', configuration: { ...current, nextMemberId: id + 1, members }, text };
 }
 
-function objection(
-  current: MemberConfiguration,
-  next: MemberConfiguration,
-  facts: LeaderFacts,
-): ChangePlan | undefined {
-  const { leaderId, idsInStep } = facts;
+function objection(current: MemberConfiguration, next: MemberConfiguration, info: LeaderInfo): ChangePlan | undefined {
+  const { leaderId, idsInStep } = info;
   const staysPut = (id: number): boolean =>
     next.members.some(
       (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),

@@ -79,8 +79,8 @@ export class StatusDisplay {
     this.#hasWarnedOfSessions &&= share >= RELAXED;
     if (share >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
       this.#hasWarnedOfSessions = true;
-      const facts = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
-      onError(new AeronError('CLUSTER', `the cluster is near its limit of sessions: ${facts}`, { category: 'WARN' }));
+      const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
+      onError(new AeronError('CLUSTER', `the cluster is near its limit of sessions: ${details}`, { category: 'WARN' }));
     }
   }
 

@@ -133,9 +133,9 @@ export class StorageReserve {
     const isNear = usableLength < WARNING_FACTOR * config.storageReserveLength;
     if (level > this.ownLevel || (isNear && !this.isNear)) {
       const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
-      const facts = `usableSpace=${usableLength} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
+      const details = `usableSpace=${usableLength} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
-      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${roster.memberId} ${facts}`, { category }));
+      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${roster.memberId} ${details}`, { category }));
       this.#wantsSnapshot = true;
     } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
       notice(`member ${roster.memberId} has disk space again: usableSpace=${usableLength}`);

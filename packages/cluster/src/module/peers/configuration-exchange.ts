@@ -153,8 +153,8 @@ export class ConfigurationExchange {
     }
     const configuration = withMove(next, config.member);
     if (action === 'fork') {
-      const facts = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
-      const reason = `its directory has gone back to before a change of the members: ${facts}`;
+      const details = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
+      const reason = `its directory has gone back to before a change of the members: ${details}`;
       this.#fork = { configuration, repairCause: { kind: 'LOST', reason } };
     } else if (action === 'adopt') {
       this.owner.adopt(configuration);

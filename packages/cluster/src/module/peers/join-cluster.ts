@@ -117,8 +117,8 @@ function answerReader(
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
           strangerNoticeAtNs = Number.POSITIVE_INFINITY;
-          const facts = `address=${addressOf(sender)} join=${config.join}`;
-          const problem = `the new member waits for the cluster, and ignores a member that join does not name: ${facts}`;
+          const details = `address=${addressOf(sender)} join=${config.join}`;
+          const problem = `the new member waits for the cluster, and ignores a member that join does not name: ${details}`;
           onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.UPDATE_JOIN}`, { category: 'WARN' }));
         }
         return;

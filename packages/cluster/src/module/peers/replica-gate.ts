@@ -83,8 +83,8 @@ export class ReplicaGate {
   #report(type: string, senderId: number | undefined, image: Image): void {
     if (!this.#reported.has(image)) {
       this.#reported.add(image);
-      const facts = `sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
-      const text = `the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${facts}`;
+      const details = `sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
+      const text = `the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${details}`;
       this.#dependencies.onError(new AeronError('CLUSTER_PEER_REFUSED', text));
     }
   }

@@ -136,15 +136,15 @@ export class DiskSurvey {
   }
 
   /**
-   * Answers with what the record says. Unless `facts` say otherwise, the member has nothing that others can rely on.
+   * Answers with what the record says. Unless `info` says otherwise, the member has nothing that others can rely on.
    */
-  answer({ correlationId, memberId }: DiskQuery, facts: Partial<DiskReport>): void {
+  answer({ correlationId, memberId }: DiskQuery, info: Partial<DiskReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, historyId = NO_HISTORY, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
     const own = { correlationId, memberId: config.clusterMemberId, diskId, historyId, candidateTermId };
     const founders = origin?.founderDiskIds.map((id) => ({ diskId: id })) ?? [];
-    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, founders, ...facts });
+    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, founders, ...info });
   }
 
   /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the facts for `judgeDisk`. It verifies all that the member would load: one set of snapshots, and the log
+ * Gathers the details for `judgeDisk`. It verifies all that the member would load: one set of snapshots, and the log
  * after it. Each file may be intact by itself, so it also reads what the record says about them. It writes nothing.
  */
 
@@ -14,7 +14,7 @@ import type { Platform, Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { LogTerm } from '../../consensus/log-terms.ts';
 import {
-  type DiskFacts,
+  type DiskInfo,
   EMPTY_LOG,
   type LogExtent,
   type RecoveryBase,
@@ -48,7 +48,7 @@ interface Disk {
   readonly recordingLog: Pick<RecordingLog, 'entries' | 'terms'>;
 }
 
-export interface InspectedDisk extends DiskFacts {
+export interface InspectedDisk extends DiskInfo {
   /** What the newest intact snapshots name. Such a file is whole, unless it is short or marked as suspect. */
   readonly intactFiles: FileLists;
   /** Set if only pieces that the services need keep a newer set of snapshots from being the base. */
@@ -66,9 +66,9 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
     descriptor !== undefined && record.logOrigin?.recordingId === descriptor.recordingId
       ? { stored: record.logOrigin.origin, found: originOf(descriptor) }
       : undefined;
-  const unusable: DiskFacts['unusable'][number][] = [];
+  const unusable: DiskInfo['unusable'][number][] = [];
   const isImported = record.historyId === undefined && record.origin === undefined;
-  const facts = {
+  const info = {
     ...record,
     entries,
     isImported,
@@ -87,12 +87,12 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
     files ??= found;
     if (reason === undefined) {
       const tail = { startPosition: base.logPosition, stopPosition: log?.stopPosition ?? 0 };
-      const logFacts = recordingId !== undefined && (yield* checkLog(disk, { ...tail, recordingId }));
-      return { ...facts, ...files, base, ...logFacts };
+      const logInfo = recordingId !== undefined && (yield* checkLog(disk, { ...tail, recordingId }));
+      return { ...info, ...files, base, ...logInfo };
     }
     unusable.push({ logPosition: base.logPosition, reason });
   }
-  return { ...facts, ...files };
+  return { ...info, ...files };
 }
 
 /** When a recording was created, and the random session id of its first stream. An extension changes neither. */
@@ -138,7 +138,7 @@ function* checkFiles(
 }
 
 /** @param log the part behind the snapshots to load. */
-export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskFacts>> {
+export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   const { recordingId, startPosition } = log;
   try {
     const found =
@@ -158,7 +158,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskFacts>> {
 }
 
 /** Reads the log where the last stored term with entries begins. */
-function* readTermStart(disk: Disk, log: Range): Task<DiskFacts['terms']> {
+function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
     return [];
@@ -170,7 +170,7 @@ function* readTermStart(disk: Disk, log: Range): Task<DiskFacts['terms']> {
 }
 
 /** Finds the last term that begins after the stored commit position. The record may be older than the log. */
-function* readLastTerm(disk: Disk, log: Range): Task<DiskFacts['terms']> {
+function* readLastTerm(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);
   const stored =

@@ -36,7 +36,7 @@ import {
   awaitsHistory,
   mayFound,
   planStart,
-  type StartFacts,
+  type StartInfo,
   type StartPlan,
   type StartRow,
 } from '../../consensus/plan-start.ts';
@@ -150,7 +150,7 @@ export class Installer {
   readonly #disk: Disk;
   readonly #peers: Peers;
   /** What the member tells the others about itself. */
-  #ownFacts: Partial<DiskReport> = {};
+  #ownInfo: Partial<DiskReport> = {};
   #leadershipTermId = NULL_VALUE;
   #lastText = '';
   /** The row of the last decision. */
@@ -211,7 +211,7 @@ export class Installer {
     const { memberFiles } = this.#disk;
     const { origin } = memberFiles.record;
     const isAwaited = awaitsHistory(memberFiles.record);
-    this.#ownFacts = { isFounding: memberFiles.record.historyId === undefined };
+    this.#ownInfo = { isFounding: memberFiles.record.historyId === undefined };
     const nextSurvey = this.#surveys(undefined);
     let decision = this.#decide(NO_SURVEY, undefined);
     while (decision === undefined) {
@@ -232,7 +232,7 @@ export class Installer {
   }
 
   /** @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start. */
-  #decide(survey: Survey<DiskReport>, lack: StartFacts['lack']): Decision | undefined {
+  #decide(survey: Survey<DiskReport>, lack: StartInfo['lack']): Decision | undefined {
     const { config, memberFiles, platform, roster } = this.#disk;
     const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
     const plan = planStart({
@@ -278,8 +278,8 @@ export class Installer {
     const isListening = this.#listenNs > 0 && (record.historyId === undefined || roster.voters.otherIds.length === 0);
     if (!isListening || awaitsHistory(record)) {
       const diskId = !isListening && mayFound(record) ? record.diskId : 0;
-      const hasLostData = this.#ownFacts.hasLostData === true || record.isRejoining;
-      this.#peers.survey.answer(query, { ...this.#ownFacts, diskId, hasLostData });
+      const hasLostData = this.#ownInfo.hasLostData === true || record.isRejoining;
+      this.#peers.survey.answer(query, { ...this.#ownInfo, diskId, hasLostData });
     }
   }
 
@@ -296,7 +296,7 @@ export class Installer {
     const files = new FileRepair(this.#disk, intactFiles);
     const room = new RepairRoom(this.#disk);
     const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
-    this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' };
+    this.#ownInfo = { hasLostData: repairCause.kind !== 'EMPTY' };
     const nextSurvey = this.#surveys(repairCause);
     for (;;) {
       this.#checkDirectory(repairCause);
@@ -399,8 +399,8 @@ export class Installer {
       const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
       onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
     } else if (awaitsHistory(memberFiles.record)) {
-      const facts = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
-      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${facts}`;
+      const details = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
+      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
       onError(
         new AeronError('CLUSTER', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`, { category: 'WARN' }),
       );
@@ -519,12 +519,12 @@ export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCa
   }
 }
 
-export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, facts: string): ConfigurationError {
+export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, details: string): ConfigurationError {
   const { isForeign, reason } = cause;
   const code = reason === NO_LOG_REASON ? 'NO_LOG' : 'NO_SOURCE';
   return isFileDamage(reason)
     ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
-    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${facts}`), config.clusterDirectoryName);
+    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${details}`), config.clusterDirectoryName);
 }
 
 /**

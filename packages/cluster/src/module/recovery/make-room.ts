@@ -80,10 +80,10 @@ export class RepairRoom {
       readiness.clear(SUBJECT);
     } else if (!this.#isWaiting) {
       const problem = `the disk of member ${roster.memberId} has no room for the data of the cluster`;
-      const facts = `neededLength=${neededLength} usableSpace=${usableLengthOf(this.#disk)}`;
+      const details = `neededLength=${neededLength} usableSpace=${usableLengthOf(this.#disk)}`;
       const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
       readiness.report(SUBJECT, problem);
-      onError(new AeronError('STORAGE_SPACE', `${problem}: ${facts}. ${advice}`));
+      onError(new AeronError('STORAGE_SPACE', `${problem}: ${details}. ${advice}`));
     }
     this.#isWaiting = !fits;
   }

@@ -10,7 +10,7 @@ import { formatClusterMembers, formatEndpoints } from '../../config/cluster-memb
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { DISK_EXHAUSTED } from '../../consensus/disk-levels.ts';
 import type { DiskReport } from '../../consensus/messages.ts';
-import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
+import { type DiskInfo, recoveryBases } from '../../consensus/plan-recovery.ts';
 import {
   canLeaveForRepair,
   chooseHistory,
@@ -36,7 +36,7 @@ const SCRUB_INTERVAL_NS = 10_000_000_000;
 const MAX_ARCHIVE_COUNT = 10;
 
 /** Afterwards the member neither loads these snapshots nor offers them to others. */
-export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskFacts['unusable']): void {
+export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskInfo['unusable']): void {
   const { memberFiles, onError, recordingLog } = dependencies;
   for (const { logPosition, reason } of unusable) {
     const lostSnapshotPosition = Math.max(logPosition, memberFiles.record.lostSnapshotPosition ?? 0);
@@ -172,8 +172,8 @@ export class RecoveryWatch {
       this.#checkRoom(disks, logPosition);
       return;
     }
-    const facts = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
-    const reason = `member ${other.memberId} has deleted a part of the log that this member needs: ${facts}`;
+    const details = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
+    const reason = `member ${other.memberId} has deleted a part of the log that this member needs: ${details}`;
     if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
       throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason });
     }

@@ -24,7 +24,7 @@ import {
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
-  type DiskFacts,
+  type DiskInfo,
   judgeDisk,
   planRecovery,
   type RecoveryPlan,
@@ -157,8 +157,8 @@ export function* startMember(
   try {
     const { logPosition, relevantIds } = yield* polling(archive, awaitServices(serviceAcks));
     if (logPosition !== recovered.commitPosition) {
-      const facts = `logPosition=${logPosition} expected=${recovered.commitPosition}`;
-      throw new AeronError('CLUSTER', `the services loaded a snapshot of an unexpected position: ${facts}`);
+      const details = `logPosition=${logPosition} expected=${recovered.commitPosition}`;
+      throw new AeronError('CLUSTER', `the services loaded a snapshot of an unexpected position: ${details}`);
     }
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
     const isGreeted = state.timers.expiries.knowsPositions;
@@ -181,8 +181,8 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
     yield* polling(archive, stopRecordings(disk));
-    const facts = yield* inspectAndCompleteFiles(disk, installer);
-    const verdict = judgeDisk(facts);
+    const info = yield* inspectAndCompleteFiles(disk, installer);
+    const verdict = judgeDisk(info);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.roster.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
@@ -202,16 +202,16 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
       const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
-      const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: facts.log?.stopPosition ?? 0 } : undefined;
-      if (yield* polling(installer, installer.install(repairCause, logEnd, facts))) {
+      const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: info.log?.stopPosition ?? 0 } : undefined;
+      if (yield* polling(installer, installer.install(repairCause, logEnd, info))) {
         continue;
       }
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
       throw noSourceError(disk, repairCause, '');
     }
-    acceptDisk(disk, facts, verdict);
+    acceptDisk(disk, info, verdict);
     if (yield* polling(installer, installer.findHistory())) {
-      yield* polling(installer, mendFiles(disk, facts));
+      yield* polling(installer, mendFiles(disk, info));
       return;
     }
   }
@@ -263,15 +263,15 @@ function* findFileDamage(
 function* inspectAndCompleteFiles(disk: Disk, installer: Installer): Task<InspectedDisk> {
   const { archive, memberFiles, onError, readiness, roster } = disk;
   const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
-  const facts = yield* inspect();
-  const { intactFiles, lackingFiles } = facts;
+  const info = yield* inspect();
+  const { intactFiles, lackingFiles } = info;
   if (lackingFiles === undefined || memberFiles.record.repairCause !== undefined || roster.others.length === 0) {
-    return facts;
+    return info;
   }
   onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));
   readiness.report(REPAIR_SUBJECT, `it is being repaired: ${lackingFiles.reason}`);
   const isComplete = yield* polling(installer, new FileRepair(disk, intactFiles).complete(lackingFiles.lists));
-  return isComplete ? yield* inspect() : facts;
+  return isComplete ? yield* inspect() : info;
 }
 
 /** A killed module may have left its log or a snapshot active. A recording has an end only when it has stopped. */
@@ -284,7 +284,7 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 }
 
 /** Stores what follows from the verdict on a disk that is used. */
-function acceptDisk(disk: Disk, { unusable }: DiskFacts, { isUnproven, unstoredTerm }: Verdict): void {
+function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTerm }: Verdict): void {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
   memberFiles.change({ repairCause: undefined, isRejoining });

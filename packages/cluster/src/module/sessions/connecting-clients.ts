@@ -77,8 +77,8 @@ export class ConnectingClients {
     const { config, state, view } = this.#dependencies;
     // A client keeps its request while it connects.
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
-      const facts = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
-      const text = `a connect request is ignored, because one of its texts is too long: ${facts}`;
+      const details = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
+      const text = `a connect request is ignored, because one of its texts is too long: ${details}`;
       this.#dependencies.warn(request.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
       return;
     }
@@ -411,8 +411,8 @@ export class ConnectingClient implements SessionProxy {
 
   authenticate(encodedPrincipal: Uint8Array): boolean {
     if (encodedPrincipal.length > MAX_PRINCIPAL_LENGTH) {
-      const facts = `length=${encodedPrincipal.length} max=${MAX_PRINCIPAL_LENGTH}`;
-      this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${facts}` };
+      const details = `length=${encodedPrincipal.length} max=${MAX_PRINCIPAL_LENGTH}`;
+      this.refusal = { code: EventCode.ERROR, detail: `the principal of the authenticator is too long: ${details}` };
       return false;
     }
     this.principal = encodedPrincipal;

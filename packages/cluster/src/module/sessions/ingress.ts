@@ -352,8 +352,8 @@ export class ClientRequests {
   #refuseTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
-    const facts = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
-    const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${facts}`;
+    const details = `clusterSessionId=${clusterSessionId} length=${length} maxMessageLength=${publisher.publication?.maxMessageLength}`;
+    const text = `a message is too long for the log, so its session is closed. Raise term-length in aeron.cluster.log.channel: ${details}`;
     onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
 
@@ -379,8 +379,8 @@ export class ClientRequests {
     if (this.#open.get(clusterSessionId)?.imageId === image.correlationId || this.#tryBind(clusterSessionId, image)) {
       return true;
     }
-    const facts = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
-    const text = `ingress ignored, because its session belongs to another publication: ${facts}`;
+    const details = `clusterSessionId=${clusterSessionId} sender=${image.identity}`;
+    const text = `ingress ignored, because its session belongs to another publication: ${details}`;
     this.#dependencies.warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
     return false;
   }

@@ -360,9 +360,9 @@ export class OpenClients {
       }
       const { correlationId } = session;
       const { maxMessageLength } = this.#dependencies.publisher.publication ?? {};
-      const facts = withMaxMessageLength(introduction(this.#dependencies, correlationId), maxMessageLength);
+      const info = withMaxMessageLength(introduction(this.#dependencies, correlationId), maxMessageLength);
       const detail = isSessionSecret(correlationId)
-        ? withFirstTermId(facts, this.#firstTermId ?? view.leadershipTermId)
+        ? withFirstTermId(info, this.#firstTermId ?? view.leadershipTermId)
         : '';
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
@@ -434,7 +434,7 @@ export class OpenClients {
   }
 }
 
-interface SessionCounterFacts {
+interface SessionCounterInfo {
   readonly clusterId: number;
   readonly clusterSessionId: number;
   /** Name and version of the client; empty if an earlier leader has opened the session. */
@@ -450,7 +450,7 @@ class SessionCounter {
   readonly #clusterSessionId: number;
   #registrationId: number | undefined;
 
-  constructor(aeron: Aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId }: SessionCounterFacts) {
+  constructor(aeron: Aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId }: SessionCounterInfo) {
     const key = AtomicBuffer.allocate(KEY_LENGTH);
     key.putInt32(0, clusterId);
     key.putInt64Unaligned(SESSION_ID_OFFSET, clusterSessionId);

@@ -237,8 +237,8 @@ export class RelayedClients implements SessionWatcher {
     if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
       return undefined;
     }
-    const facts = `caller=${caller} own=${ownCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
-    return { code: RelayCode.FULL, text: `the cluster takes no more connections through gateways: ${facts}` };
+    const details = `caller=${caller} own=${ownCount}/${MAX_CALLER_SESSION_COUNT} all=${relayedCount}/${MAX_SESSION_COUNT}`;
+    return { code: RelayCode.FULL, text: `the cluster takes no more connections through gateways: ${details}` };
   }
 
   /** @returns the id of the new session; undefined if the log has no room now. */

@@ -181,11 +181,11 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
 function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel: string, streamId: number): void {
   // The parts of a node talk over IPC.
   if (ChannelUri.parse(channel).isIpc) {
-    const facts = `responseChannel=${channel} responseStreamId=${streamId}`;
+    const details = `responseChannel=${channel} responseStreamId=${streamId}`;
     const advice = 'Give that client a UDP egress channel, or let it connect over IPC';
     throw new AeronError(
       'SECURITY',
-      `a client that has connected over UDP asks for replies over IPC: ${facts}. ${advice}`,
+      `a client that has connected over UDP asks for replies over IPC: ${details}. ${advice}`,
     );
   }
   // A reply has the header of a request. It could circle with the key of this member, also after that of the client is

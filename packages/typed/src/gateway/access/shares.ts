@@ -21,8 +21,8 @@ export class Shares {
   add(caller: string, amount: number): void {
     const held = (this.#held.get(caller) ?? 0) + amount;
     if (amount > 0 && held > HELD_PER_FREE * (this.#limit - this.#total - amount)) {
-      const facts = `caller=${caller} held=${held - amount} ${this.#name}=${this.#limit}`;
-      throw refusal('LIMIT_REACHED', `the caller has used up its share of this gateway: ${facts}`);
+      const details = `caller=${caller} held=${held - amount} ${this.#name}=${this.#limit}`;
+      throw refusal('LIMIT_REACHED', `the caller has used up its share of this gateway: ${details}`);
     }
     this.#total += amount;
     if (held === 0) {
@@ -46,8 +46,8 @@ export class OpenRate {
   count(caller: string): void {
     const count = (this.#counts.get(caller) ?? 0) + 1;
     if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {
-      const facts = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
-      throw refusal('LIMIT_REACHED', `the caller connects too often: ${facts}. Keep a client open for many calls`);
+      const details = `caller=${caller} opensPerSecond=${GATEWAY_LIMITS.opensPerSecond}`;
+      throw refusal('LIMIT_REACHED', `the caller connects too often: ${details}. Keep a client open for many calls`);
     }
     this.#counts.set(caller, count);
   }

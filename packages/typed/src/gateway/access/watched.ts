@@ -57,11 +57,11 @@ export class Watched<Value> {
 }
 
 function readText(path: string): string {
-  const facts = statSync(path);
-  if (!facts.isFile() || facts.size > MAX_FILE_LENGTH) {
+  const info = statSync(path);
+  if (!info.isFile() || info.size > MAX_FILE_LENGTH) {
     throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
   }
-  if (facts.mode & 0o002 && process.platform !== 'win32') {
+  if (info.mode & 0o002 && process.platform !== 'win32') {
     throw new Error('all users can change it. Run chmod o-w on it');
   }
   return readFileSync(path, 'utf8');

@@ -83,7 +83,7 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: C
 export function serviceRoutes({ commands, queries, version: newest }: ServiceOutline, checker: InputChecker): Route[] {
   const commandRoute = (outline: CallOutline) =>
     route({
-      ...factsOf('commands', outline),
+      ...infoOf('commands', outline),
       parameters: KEY,
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
@@ -96,7 +96,7 @@ export function serviceRoutes({ commands, queries, version: newest }: ServiceOut
     });
   const queryRoute = (outline: CallOutline) =>
     route({
-      ...factsOf('queries', outline),
+      ...infoOf('queries', outline),
       parameters: {},
       run: (call) =>
         call.link.calls.query(outline.name, ANY_VALUE, inputOf(call), { signal: call.signal }).then(toJson),
@@ -104,7 +104,7 @@ export function serviceRoutes({ commands, queries, version: newest }: ServiceOut
   return [...commands.map(commandRoute), ...queries.map(queryRoute)];
 }
 
-function factsOf(kind: 'commands' | 'queries', { name, input }: CallOutline) {
+function infoOf(kind: 'commands' | 'queries', { name, input }: CallOutline) {
   return {
     id: `${kind}.${name}`,
     method: 'POST',

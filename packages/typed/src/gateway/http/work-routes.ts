@@ -199,8 +199,8 @@ async function report(
     byWorker.set(instance, (byWorker.get(instance) ?? new Map()).set(receipt, { lease, id }));
   }
   if (byWorker.size > MAX_REPORTED_TAKES) {
-    const facts = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
-    throw refusal('INVALID_INPUT', `the receipts are from too many takes: ${facts}`);
+    const details = `count=${byWorker.size} maxCount=${MAX_REPORTED_TAKES}`;
+    throw refusal('INVALID_INPUT', `the receipts are from too many takes: ${details}`);
   }
   const reports = Array.from(byWorker, async ([instance, held]) => {
     const input = { topic, consumer, instance, ...LAST_TAKE, ...reportOf([...held.values()]) };

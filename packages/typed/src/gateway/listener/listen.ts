@@ -85,8 +85,8 @@ export async function listen(
   server.on('connection', (socket: Socket) => {
     if (!gate.sockets.add(socket) && performance.now() > warnedMs + WARNING_INTERVAL_MS) {
       warnedMs = performance.now();
-      const facts = `maxConnections=${maxConnections} address=${socket.remoteAddress}`;
-      onError(warning(`the gateway is full, and ends connections that no caller uses: ${facts}`));
+      const details = `maxConnections=${maxConnections} address=${socket.remoteAddress}`;
+      onError(warning(`the gateway is full, and ends connections that no caller uses: ${details}`));
     }
   });
   server.on('request', (request, response) => api.onRequest(request, response));

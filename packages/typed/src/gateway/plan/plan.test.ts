@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { defineService } from '@aeron/services';
 import * as v from 'valibot';
-import { type MemberFacts, planGateway } from './plan.ts';
+import { type MemberInfo, planGateway } from './plan.ts';
 
 const first = defineService({ version: 1 }).command(
   'pay',
   v.object({ cents: v.pipe(v.bigint(), v.minValue(1n)) }),
   () => 1,
 );
-const plan = (option: unknown, facts: Partial<MemberFacts> = {}) =>
-  planGateway(option as true, { defaultPort: 9080, hasAuthenticator: false, rules: first.rules, ...facts });
+const plan = (option: unknown, info: Partial<MemberInfo> = {}) =>
+  planGateway(option as true, { defaultPort: 9080, hasAuthenticator: false, rules: first.rules, ...info });
 const provider = { jwks: 'https://a/keys', issuer: 'a', audience: 'b' };
 const tls = { certFile: 'a', keyFile: 'b' };
 

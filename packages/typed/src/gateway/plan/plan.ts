@@ -9,7 +9,7 @@ import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { outlineService, type ServiceOutline } from './service-outline.ts';
 
-export interface MemberFacts {
+export interface MemberInfo {
   readonly defaultPort: number;
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
@@ -57,12 +57,12 @@ export const TOKEN_ADVICE =
   'Give the member keys, or give the gateway peersFile (--gateway-peers-file) or provider (--gateway-jwks)';
 
 /** @param option `true` for the defaults, or an address. @throws ConfigurationError. */
-export function planGateway(option: true | string | GatewayOptions, facts: MemberFacts): GatewayPlan {
+export function planGateway(option: true | string | GatewayOptions, info: MemberInfo): GatewayPlan {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
   check(OBJECT[1](options), `expected true, host:port or an object: gateway=${option}`);
   checkOptions('gateway', options, OPTIONS);
-  const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = facts.securityPeersFile } = options;
-  const { address = `localhost:${facts.defaultPort > PORT_MAX ? 0 : facts.defaultPort}` } = options;
+  const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
+  const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
   check(Number(port) <= PORT_MAX, `the address of a gateway must be host:port: address=${address}`);
   if (tls !== undefined) {
@@ -73,7 +73,7 @@ export function planGateway(option: true | string | GatewayOptions, facts: Membe
     checkProvider(provider);
   }
   const hasIssuer = peersFile !== undefined || provider !== undefined;
-  const needsTokens = hasIssuer || facts.hasAuthenticator || facts.securityKeyFile !== undefined;
+  const needsTokens = hasIssuer || info.hasAuthenticator || info.securityKeyFile !== undefined;
   check(
     hasIssuer || (isLoopback(host) && proxies.length === 0),
     `a gateway beyond loopback or behind a proxy needs tokens, but nobody could issue any: address=${address}. ${TOKEN_ADVICE}`,
@@ -102,7 +102,7 @@ export function planGateway(option: true | string | GatewayOptions, facts: Membe
     provider,
     revokedFile,
     maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
-    service: outlineService(facts.rules),
+    service: outlineService(info.rules),
     checkChannel: `aeron-gateway-${randomUUID()}`,
   };
 }

@@ -126,8 +126,8 @@ export class Relay implements Entrance {
 
   #evict(connection: RelayedConnection): void {
     const { caller, heldLength } = connection;
-    const facts = `caller=${JSON.stringify(caller)} heldLength=${heldLength}`;
-    const text = `the gateway has closed a connection whose answers and requests took too much memory: ${facts}`;
+    const details = `caller=${JSON.stringify(caller)} heldLength=${heldLength}`;
+    const text = `the gateway has closed a connection whose answers and requests took too much memory: ${details}`;
     connection.onClosed('LIMIT_REACHED', text);
     if (!this.#hasWarned) {
       this.#hasWarned = true;
@@ -276,8 +276,8 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
 
   #onRequest(message: Uint8Array, isQuery: boolean): void {
     if (message.length > this.#maxRequestLength) {
-      const facts = `length=${message.length} maxRequestLength=${this.#maxRequestLength}`;
-      this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${facts}`);
+      const details = `length=${message.length} maxRequestLength=${this.#maxRequestLength}`;
+      this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${details}`);
       return;
     }
     const { waitingLength } = this.session;

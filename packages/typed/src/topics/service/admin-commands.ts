@@ -38,8 +38,8 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       const rights = earlier.filter((right) => !grant.rights.includes(right));
       // An operator who has mistyped a name must not believe that a right has gone.
       if (rights.length === earlier.length) {
-        const facts = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
-        reject('INVALID_INPUT', `there is no such grant: ${facts}. Name it as aeron-topics grants shows it`);
+        const details = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
+        reject('INVALID_INPUT', `there is no such grant: ${details}. Name it as aeron-topics grants shows it`);
       }
       return () => {
         topics.grants.set({ ...grant, rights });
@@ -85,8 +85,8 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       const { topics } = call;
       const topic = topics.get(name);
       if (!topic.log.covers(loss)) {
-        const facts = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
-        reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${facts}. Verify it again`);
+        const details = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
+        reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${details}. Verify it again`);
       }
       return () => {
         topic.log.giveUp(loss);
@@ -114,11 +114,11 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
       consumer !== undefined ||
       (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
     ) {
-      const facts = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
+      const details = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
       const advice = 'Pass its topics and consumers on to another caller with --heir, or delete them with --force';
       reject(
         'INVALID_INPUT',
-        `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${facts}. ${advice}`,
+        `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${details}. ${advice}`,
       );
     }
   }

@@ -116,18 +116,18 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     refuseEvicted(topic, name, id);
     const existing = topic.consumers.has(name) ? sharedConsumerOf(topic, name) : undefined;
-    const facts = existing ?? checkNewConsumer(call, topic, name, from);
+    const info = existing ?? checkNewConsumer(call, topic, name, from);
     const known = existing?.deliveries.workers.instances.get(id);
     if (!topic.deadLetters.has(name)) {
-      call.requireRoom('topicNames', holdings.topicNames.usageOf(facts.owner, POOLS.topicNames.limit));
+      call.requireRoom('topicNames', holdings.topicNames.usageOf(info.owner, POOLS.topicNames.limit));
     }
     if (known === undefined) {
-      call.requireRoom('workers', holdings.workers.usageOf(facts.owner, POOLS.workers.limit));
+      call.requireRoom('workers', holdings.workers.usageOf(info.owner, POOLS.workers.limit));
     } else if (known.caller !== guard.caller) {
       reject('INVALID_INPUT', `the worker of another caller has this number: consumer=${name} instance=${id}`);
     }
     return () => {
-      const consumer = existing ?? addSharedConsumer(call, topic, facts);
+      const consumer = existing ?? addSharedConsumer(call, topic, info);
       const { workers } = consumer.deliveries;
       // A worker without an option must not undo what another one has asked for.
       const kept = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
@@ -255,18 +255,18 @@ function checkNewConsumer(
   return { name, owner, hasOtherUsers: false, evicted: [], offset: offsetOf(topic, from) };
 }
 
-function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic: RootTopic, facts: NewConsumer) {
-  const dead = topic.deadLetters.get(facts.name) ?? topics.createDeadLetters(topic, facts.name, facts.owner, moment);
+function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic: RootTopic, info: NewConsumer) {
+  const dead = topic.deadLetters.get(info.name) ?? topics.createDeadLetters(topic, info.name, info.owner, moment);
   return topics.addConsumer<SharedConsumer>(topic, {
     kind: 'shared',
-    ...facts,
+    ...info,
     dead,
     policy: NO_POLICY,
     deliveries: new Deliveries(topics.keySeed, topics.scalars.lastToken + 1),
     dueMs: null,
     isAtLimit: false,
     deadOffset: dead.sentBackOffset,
-    outline: new Outline(facts.offset),
+    outline: new Outline(info.offset),
     deadOutline: new Outline(dead.sentBackOffset),
     letter: null,
   });
@@ -283,11 +283,11 @@ function requireWithin({ log: { nextOffset } }: Topic, offset: number): void {
   }
 }
 
-function newSingleConsumer(facts: NewConsumer, firstEpoch: number): SingleConsumer {
+function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsumer {
   return {
     kind: 'single',
-    ...facts,
-    initialOffset: facts.offset,
+    ...info,
+    initialOffset: info.offset,
     epoch: 0,
     firstEpoch,
     lateOffset: 0,

@@ -131,8 +131,8 @@ export class Guard {
       }
       const isAllowed = this.#allows(name, data, true);
       if (!isAllowed && consumer !== null && !this.#owns(topic.name, consumer)) {
-        const facts = `consumer=${consumer} caller=${this.caller}`;
-        reject('FORBIDDEN', `the caller may not see the next event of a consumer that another has made: ${facts}`);
+        const details = `consumer=${consumer} caller=${this.caller}`;
+        reject('FORBIDDEN', `the caller may not see the next event of a consumer that another has made: ${details}`);
       }
       return isAllowed;
     };
@@ -283,8 +283,8 @@ export class Guard {
     if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
       reject('UNKNOWN_TOPIC', `there is no such topic: topic=${topic}`);
     }
-    const facts = `action=${right} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
-    return reject('FORBIDDEN', `the caller may not do this: ${facts}. ${this.#adviceFor(right, name, consumer)}`);
+    const details = `action=${right} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
+    return reject('FORBIDDEN', `the caller may not do this: ${details}. ${this.#adviceFor(right, name, consumer)}`);
   }
 
   /** It must not tell a caller whether a topic or a consumer exists that it may not see. */

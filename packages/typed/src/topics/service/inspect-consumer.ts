@@ -39,7 +39,7 @@ export function inspectConsumer(
   const ofLetters = consumer.kind === 'single' ? ofMessages : topics.readerOf(consumer.dead);
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
-    .map((each) => ({ ...each, ...factsAt(each.isSentBack ? ofLetters : ofMessages, each.offset) }));
+    .map((each) => ({ ...each, ...infoAt(each.isSentBack ? ofLetters : ofMessages, each.offset) }));
   const messages = fitting(described, (3 * maxLength) / 4);
   const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
   const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
@@ -117,7 +117,7 @@ function offsetsFrom({ log }: Topic, first: number, end: number): number[] {
   return offsets;
 }
 
-function factsAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'timeMs' | 'key'> {
+function infoAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'timeMs' | 'key'> {
   const mayRead = isStored(reader.topic, offset) && reader.readLength <= MAX_READ_LENGTH;
   const batch = mayRead ? reader.batchAt(offset) : undefined;
   return { timeMs: batch?.timeMs ?? null, key: (batch && decodeRecord(batch.recordAt(offset), 0).key) ?? null };

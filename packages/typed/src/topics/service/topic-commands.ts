@@ -100,8 +100,8 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
 export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher, rules: RulesInForce): void {
   if (isTopicFull(topic)) {
     const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
-    const facts = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
-    reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${facts}. ${advice}`);
+    const details = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
+    reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${details}. ${advice}`);
   }
   // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
   if (!isBeyondSize(topic)) {

@@ -48,14 +48,14 @@ function start(
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
     const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
-    const facts = {
+    const info = {
       id: sessions.size,
       responseChannel: 'aeron:ipc',
       encodedPrincipal: Buffer.from(name),
       maxMessageLength: MIB,
       send,
     };
-    return (sessions.get(name) ?? sessions.set(name, facts as never).get(name)) as never;
+    return (sessions.get(name) ?? sessions.set(name, info as never).get(name)) as never;
   };
   const nothing = (): void => undefined;
   const cluster = {

@@ -75,9 +75,9 @@ export function requireEncoding({ name, settings }: Topic, records: Uint8Array):
   const takesValues = encoding === 'values';
   for (let start = 0; encoding !== 'any' && start < records.length; start = recordEndOf(records, start)) {
     if (isPackedAt(records, start) !== takesValues) {
-      const facts = `topic=${name} encoding=${encoding} given=${takesValues ? 'bytes' : 'values'}`;
+      const details = `topic=${name} encoding=${encoding} given=${takesValues ? 'bytes' : 'values'}`;
       const advice = `Open it ${takesValues ? 'with' : 'without'} a schema, or run aeron-topics configure ${name} --encoding any`;
-      reject('INVALID_INPUT', `the readers of the topic could not decode the message: ${facts}. ${advice}`);
+      reject('INVALID_INPUT', `the readers of the topic could not decode the message: ${details}. ${advice}`);
     }
   }
   return encoding;

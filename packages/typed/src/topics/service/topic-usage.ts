@@ -30,7 +30,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
     workers: holdings.workers.usage(POOLS.workers.limit),
     topicNames: holdings.topicNames.usage(POOLS.topicNames.limit),
     consumerNames: holdings.consumerNames.usage(POOLS.consumerNames.limit),
-    topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), facts: `topic=${crowded.name}` },
+    topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), details: `topic=${crowded.name}` },
     grants: { identity: undefined, used: grants.count, limit: POOLS.grants.limit },
     // The owner that has most of them gets the last turn.
     consumerMetrics: {
@@ -74,5 +74,5 @@ function eventUsage({ log, consumers }: Topic, limit: number): Usage {
     return { identity: undefined, used: 0, limit };
   }
   const share = Math.min(1, (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset));
-  return { identity: slowest.owner, used: Math.round(share * log.length), limit, facts: `consumer=${slowest.name}` };
+  return { identity: slowest.owner, used: Math.round(share * log.length), limit, details: `consumer=${slowest.name}` };
 }

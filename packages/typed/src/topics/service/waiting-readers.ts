@@ -78,12 +78,12 @@ interface Group {
   /** That of its first reader. */
   readonly wait: Reader['wait'];
   /** What was true when the group was last looked at. */
-  seen: WaitFacts;
+  seen: WaitInfo;
   readonly readers: Set<Reader>;
 }
 
 /** All that can end the wait of a read. */
-interface WaitFacts {
+interface WaitInfo {
   readonly nextOffset: number;
   readonly settings: TopicSettings;
   readonly rightsChangeCount: number;
@@ -91,8 +91,8 @@ interface WaitFacts {
   readonly epoch: number | undefined;
 }
 
-/** The callers that may read a topic while these facts hold. */
-interface Audience extends Pick<WaitFacts, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
+/** The callers that may read a topic while these values stay the same. */
+interface Audience extends Pick<WaitInfo, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
   readonly id: number;
   readonly isReadAlike: boolean;
 }
@@ -149,7 +149,7 @@ export class WaitingReaders {
     const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
     const group = groups.get(groupKeyOf(reader)) ?? {
       wait,
-      seen: waitFactsOf(this.#dependencies.state.topics, reader.topic, wait.consumer),
+      seen: waitInfoOf(this.#dependencies.state.topics, reader.topic, wait.consumer),
       readers: new Set(),
     };
     group.readers.add(reader);
@@ -230,15 +230,15 @@ export class WaitingReaders {
     for (const group of this.#waiting.get(topic)?.values() ?? []) {
       const { seen, wait } = group;
       const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
-      const facts = waitFactsOf(topics, topic, wait.consumer);
+      const info = waitInfoOf(topics, topic, wait.consumer);
       const hasNews =
         wait.call === 'aeron.read'
-          ? facts.nextOffset !== seen.nextOffset || facts.epoch !== seen.epoch
+          ? info.nextOffset !== seen.nextOffset || info.epoch !== seen.epoch
           : wait.call === 'aeron.await'
             ? consumer?.kind !== 'single' || consumer.sessionId === null
             : consumer?.kind !== 'shared' || mayHaveNews(topics, consumer, wait, nowMs);
-      const hasOtherRights = facts.settings !== seen.settings || facts.rightsChangeCount !== seen.rightsChangeCount;
-      group.seen = facts;
+      const hasOtherRights = info.settings !== seen.settings || info.rightsChangeCount !== seen.rightsChangeCount;
+      group.seen = info;
       if (isDeleted || hasNews || hasOtherRights) {
         this.#serveGroup(group, sent);
       }
@@ -294,8 +294,8 @@ export class WaitingReaders {
     if (wait.call === 'aeron.receive') {
       const filter = guard.filterOf(topic, null, wait.consumer);
       const { nowMs } = this.#dependencies.executor.moment;
-      const facts = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
-      const result = newsOf(topics, sharedConsumerOf(topic, wait.consumer), wait, facts);
+      const info = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
+      const result = newsOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
       reader.isWoken = result !== undefined;
       reader.servedLength += result?.leased?.records.length ?? 0;
       return result && { code: null, result };
@@ -360,7 +360,7 @@ function groupKeyOf({ wait }: Reader): string {
   return `${wait.call} ${wait.consumer ?? ''}${worker}`;
 }
 
-function waitFactsOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitFacts {
+function waitInfoOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitInfo {
   const consumer = name === null ? undefined : topic.consumers.get(name);
   const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
   return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, rightsChangeCount, epoch };

@@ -151,8 +151,8 @@ function withRecords(
     }
     const repeated = reason[row] === 0 ? undefined : deliveries.reasonOf(row);
     if (repeated !== undefined) {
-      const facts = { isLast: failureCount[row] + 1 >= maxDeliveries, isSuspect: (flags[row] & IS_SUSPECT) !== 0 };
-      repeats.push({ index, reason: repeated, deliveryCount: deliveryCount[row], ...facts });
+      const info = { isLast: failureCount[row] + 1 >= maxDeliveries, isSuspect: (flags[row] & IS_SUSPECT) !== 0 };
+      repeats.push({ index, reason: repeated, deliveryCount: deliveryCount[row], ...info });
     }
   }
   return {

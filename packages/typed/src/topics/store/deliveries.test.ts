@@ -89,8 +89,8 @@ function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) 
         ids: all,
         done: (...some: number[]) => scene.settle({ done: [{ lease, ids: some.length > 0 ? some : all }] }),
         giveBack: (...some: number[]) => scene.settle({ returned: [{ lease, ids: some.length > 0 ? some : all }] }),
-        fail: (each: number, facts: Partial<FailedMessage> = {}) =>
-          scene.settle({ failed: [{ lease, id: each, reason: 'failed', error: 'bad', next: null, ...facts }] }),
+        fail: (each: number, info: Partial<FailedMessage> = {}) =>
+          scene.settle({ failed: [{ lease, id: each, reason: 'failed', error: 'bad', next: null, ...info }] }),
         extend: (each: number, durationMs: number, isTrial = false) =>
           scene.settle({ extended: [{ lease, id: each, durationMs, isTrial }] }).length === 0,
       };
@@ -101,12 +101,12 @@ function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) 
       return scene.deliveries.expire(instanceOf(id), circumstances());
     },
     /** Reason, deliveries and failures, and whether it is a suspect. */
-    factsOf(id: number): string {
+    infoOf(id: number): string {
       const { table } = scene.deliveries;
       const row = table.find(id);
       const { deliveryCount, failureCount, flags } = table.columns;
-      const facts = `${scene.deliveries.reasonOf(row)} ${deliveryCount[row]} ${failureCount[row]}`;
-      return row < 0 ? 'ended' : `${facts}${flags[row] & IS_SUSPECT ? ' suspect' : ''}`;
+      const details = `${scene.deliveries.reasonOf(row)} ${deliveryCount[row]} ${failureCount[row]}`;
+      return row < 0 ? 'ended' : `${details}${flags[row] & IS_SUSPECT ? ' suspect' : ''}`;
     },
     errorOf: (id: number) => scene.deliveries.errorOf(scene.deliveries.table.find(id)),
     waitOf: (id: number): number => scene.deliveries.table.columns.mark[scene.deliveries.table.find(id)] - scene.nowMs,
@@ -137,7 +137,7 @@ describe('the order of a key', () => {
   });
 
   it('lets one worker hold a run, and no other worker anything of that key', () => {
-    const { take, factsOf } = start([A, B, A, A, A, B, A, A, A]);
+    const { take, infoOf } = start([A, B, A, A, A, B, A, A, A]);
     const first = take(1, RUNS);
     first.done(0, 1);
     expect([first.ids, take(2, RUNS).ids]).toEqual([[0, 1, 2, 3, 5], []]);
@@ -145,17 +145,17 @@ describe('the order of a key', () => {
     first.giveBack(3);
     const retry = take(2, RUNS);
     retry.done();
-    expect([retry.ids, factsOf(3), take(2, RUNS).ids]).toEqual([[2], 'undefined 0 0', [3, 4, 6]]);
+    expect([retry.ids, infoOf(3), take(2, RUNS).ids]).toEqual([[2], 'undefined 0 0', [3, 4, 6]]);
   });
 
   it('makes a message come again that is reported before an earlier one is done', () => {
-    const { take, factsOf, deliveries } = start([A, A, A]);
+    const { take, infoOf, deliveries } = start([A, A, A]);
     const { lease, done, fail } = take(1, RUNS);
     expect(range(4).map((id) => deliveries.isOpen(lease, id))).toEqual([true, false, false, false]);
     done(1);
     fail(2);
     done(1);
-    expect(range(3).map(factsOf)).toEqual(['undefined 1 0', 'order 1 0', 'order 1 0']);
+    expect(range(3).map(infoOf)).toEqual(['undefined 1 0', 'order 1 0', 'order 1 0']);
   });
 
   it('gets a delayed message when that is due, before newer ones', () => {
@@ -222,7 +222,7 @@ describe('a failure', () => {
   });
 
   it('makes a dead letter the fifth time, or at once if the handler says so', () => {
-    const { take, pass, dying, factsOf, deliveries } = start([A, { key: B, isSentBack: true, offset: 50, length: 11 }]);
+    const { take, pass, dying, infoOf, deliveries } = start([A, { key: B, isSentBack: true, offset: 50, length: 11 }]);
     const first = take();
     first.fail(1, { next: 'never', error: 'no\ud800' });
     first.fail(0);
@@ -236,7 +236,7 @@ describe('a failure', () => {
       { id: 0, isSentBack: false, offset: 0, length: 9, deliveryCount: 5, reason: 'deadline', error: 'bad' },
     ]);
     first.done();
-    expect([dying(), factsOf(0), deliveries.memoryLength, deliveries.scalars.sentBackCount]).toEqual([
+    expect([dying(), infoOf(0), deliveries.memoryLength, deliveries.scalars.sentBackCount]).toEqual([
       [],
       'ended',
       768,
@@ -245,11 +245,11 @@ describe('a failure', () => {
   });
 
   it('waits as long as the handler has chosen, and keeps its error meanwhile', () => {
-    const { take, waitOf, factsOf, errorOf, deliveries } = start([A, B]);
+    const { take, waitOf, infoOf, errorOf, deliveries } = start([A, B]);
     const { fail, done } = take();
     fail(0, { next: 1e9 });
     fail(1, { error: 'bad' });
-    expect([waitOf(0), factsOf(0), errorOf(0), deliveries.memoryLength]).toEqual([
+    expect([waitOf(0), infoOf(0), errorOf(0), deliveries.memoryLength]).toEqual([
       1e9,
       'failed 1 1',
       'bad',
@@ -275,9 +275,9 @@ describe('a failure', () => {
   });
 
   it('is not charged if the cluster has refused the publishes', () => {
-    const { take, waitOf, factsOf, errorOf } = start([A], { maxDeliveries: 1 });
+    const { take, waitOf, infoOf, errorOf } = start([A], { maxDeliveries: 1 });
     take().fail(0, { reason: 'refused' });
-    expect([factsOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
+    expect([infoOf(0), errorOf(0), waitOf(0) >= 1000 && waitOf(0) <= 1250]).toEqual(['refused 1 0', 'bad', true]);
   });
 
   it.each([
@@ -287,7 +287,7 @@ describe('a failure', () => {
     const scene = start([A], { maxDeliveries: 1, backoffMs, maxBackoffMs: backoffMs });
     scene.take().fail(0);
     scene.dying().forEach((each) => void scene.deliveries.keep(each, scene.circumstances()));
-    expect([scene.dying(), scene.factsOf(0), scene.errorOf(0), scene.waitOf(0)]).toEqual([
+    expect([scene.dying(), scene.infoOf(0), scene.errorOf(0), scene.waitOf(0)]).toEqual([
       [],
       'kept 1 1',
       'bad',
@@ -298,7 +298,7 @@ describe('a failure', () => {
 
 describe('a lease', () => {
   it('is renewed by each take, and an extension keeps only its own message', () => {
-    const { take, pass, credit, factsOf, instanceOf } = start([A, B, 9]);
+    const { take, pass, credit, infoOf, instanceOf } = start([A, B, 9]);
     const { extend } = take();
     pass(4000);
     credit(1);
@@ -310,7 +310,7 @@ describe('a lease', () => {
       5000,
     ]);
     expect([pass(1), extend(1, 1), instanceOf(1).takenMs]).toEqual([14_000, false, null]);
-    expect(range(3).map(factsOf)).toEqual(['undefined 1 0', 'lost 1 0 suspect', 'undefined 1 0']);
+    expect(range(3).map(infoOf)).toEqual(['undefined 1 0', 'lost 1 0 suspect', 'undefined 1 0']);
     expect([pass(4000), pass(11_000), pass(0)]).toEqual([25_000, NEVER, NEVER]);
   });
 
@@ -336,10 +336,10 @@ describe('a lease', () => {
   });
 
   it('ends at once with the eviction of its worker', () => {
-    const { take, deliveries, instanceOf, circumstances, factsOf } = start([A]);
+    const { take, deliveries, instanceOf, circumstances, infoOf } = start([A]);
     take().extend(0, 1e9);
     deliveries.evict(instanceOf(1), circumstances());
-    expect([factsOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 suspect', 68]);
+    expect([infoOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 suspect', 68]);
   });
 
   it('forgets the ids that it no longer holds', () => {
@@ -356,17 +356,14 @@ describe('a lease', () => {
 
 describe('a worker that is lost', () => {
   it('costs no message a failure, except a suspect that it has announced', () => {
-    const { take, pass, factsOf, dying, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
+    const { take, pass, infoOf, dying, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
     expect(take().extend(0, 1, true)).toBe(false);
     for (const count of [1, 2]) {
       pass(LEASE_MS);
       const trial = take();
       expect([trial.ids, take().ids, trial.extend(0, 1, true)]).toEqual([[0], [], true]);
       pass(LEASE_MS);
-      expect([factsOf(0), count === 2 || waitOf(0)]).toEqual([
-        `lost ${count + 1} ${count} suspect`,
-        count === 2 || 100,
-      ]);
+      expect([infoOf(0), count === 2 || waitOf(0)]).toEqual([`lost ${count + 1} ${count} suspect`, count === 2 || 100]);
       for (const id of count === 1 ? [1, 2] : []) {
         const other = take(2);
         other.done();
@@ -377,19 +374,19 @@ describe('a worker that is lost', () => {
   });
 
   it('makes suspects of those that it may have run, and of the others the second time', () => {
-    const { take, pass, factsOf } = start([A, A, B, 9]);
+    const { take, pass, infoOf } = start([A, A, B, 9]);
     take(1, { ...RUNS, concurrency: 2 });
     pass(LEASE_MS);
-    expect(range(4).map(factsOf)).toEqual(['lost 1 0 suspect', 'lost 1 0', 'lost 1 0 suspect', 'lost 1 0']);
+    expect(range(4).map(infoOf)).toEqual(['lost 1 0 suspect', 'lost 1 0', 'lost 1 0 suspect', 'lost 1 0']);
     take(2, { concurrency: 1 }).done();
     take(3, { concurrency: 1 }).done();
     expect(take(1, { ...RUNS, concurrency: 1 }).ids).toEqual([1, 3]);
     pass(LEASE_MS);
-    expect([1, 3].map(factsOf)).toEqual(['lost 2 0 suspect', 'lost 2 0 suspect']);
+    expect([1, 3].map(infoOf)).toEqual(['lost 2 0 suspect', 'lost 2 0 suspect']);
   });
 
   it('can still report, as long as no other worker has got the message', () => {
-    const { take, pass, factsOf } = start(Array(6).fill(NO_KEY));
+    const { take, pass, infoOf } = start(Array(6).fill(NO_KEY));
     const late = take();
     pass(LEASE_MS);
     const other = take(2, { concurrency: 1 });
@@ -399,24 +396,24 @@ describe('a worker that is lost', () => {
     }
     late.fail(2, { reason: 'lost' });
     late.done(5);
-    expect([other.ids, ...range(6).map(factsOf)]).toEqual([
+    expect([other.ids, ...range(6).map(infoOf)]).toEqual([
       [0],
       ...['lost 2 0 suspect', 'failed 1 1', 'lost 1 0 suspect', 'undefined 0 0', 'failed 1 1', 'ended'],
     ]);
     other.giveBack();
-    expect(factsOf(0)).toBe('lost 1 0 suspect');
+    expect(infoOf(0)).toBe('lost 1 0 suspect');
   });
 
   it('may say so itself, and a suspect that fails in the usual way is none any more', () => {
-    const { take, factsOf } = start([A]);
+    const { take, infoOf } = start([A]);
     take().fail(0, { reason: 'lost' });
-    expect(factsOf(0)).toBe('lost 1 0 suspect');
+    expect(infoOf(0)).toBe('lost 1 0 suspect');
     const first = take();
     first.extend(0, 1, true);
     first.giveBack();
     take().fail(0, { reason: 'lost' });
     take().fail(0);
-    expect(factsOf(0)).toBe('failed 3 1');
+    expect(infoOf(0)).toBe('failed 3 1');
   });
 });
 
@@ -438,16 +435,16 @@ describe('finished work', () => {
   });
 
   it('of an earlier consumer with the same name is ignored', () => {
-    const { take, settle, deliveries, factsOf } = start([A]);
+    const { take, settle, deliveries, infoOf } = start([A]);
     take().giveBack();
     settle({ done: [{ lease: 1e6 - 1, ids: [0] }], returned: [{ lease: 0, ids: [0] }] });
-    expect([factsOf(0), deliveries.isOpen(1e6 - 1, 0), deliveries.isOpen(1e6, 0)]).toEqual([
+    expect([infoOf(0), deliveries.isOpen(1e6 - 1, 0), deliveries.isOpen(1e6, 0)]).toEqual([
       'undefined 0 0',
       false,
       true,
     ]);
     settle({ done: [{ lease: 1e6, ids: [0, 9] }] });
-    expect(factsOf(0)).toBe('ended');
+    expect(infoOf(0)).toBe('ended');
   });
 });
 
@@ -485,11 +482,11 @@ describe('a hand-out', () => {
 
 it('retention ends the messages that wait, in steps, and frees their keys', () => {
   const scene = start([{ isSentBack: true, offset: 0 }, A, A, { dueMs: 1e9 }, B, B, A]);
-  const { deliveries, take, factsOf, nowMs } = scene;
+  const { deliveries, take, infoOf, nowMs } = scene;
   const first = take();
   first.fail(0);
   first.fail(1);
-  expect([deliveries.lowestOffset, deliveries.sweep(6, nowMs, () => false), factsOf(1)]).toEqual([
+  expect([deliveries.lowestOffset, deliveries.sweep(6, nowMs, () => false), infoOf(1)]).toEqual([
     1,
     false,
     'failed 1 1',
@@ -501,20 +498,20 @@ it('retention ends the messages that wait, in steps, and frees their keys', () =
 
 it('a reset keeps only what is held or dying, which then does not come again', () => {
   const scene = start([A, A, { key: B, isSentBack: true }, 9, 10, { isSentBack: true }]);
-  const { deliveries, take, factsOf, unseen } = scene;
+  const { deliveries, take, infoOf, unseen } = scene;
   const first = take(1, RUNS);
   first.fail(3);
   first.fail(4, { next: 'never' });
   first.fail(5);
   deliveries.reset();
-  expect([deliveries.table.count, deliveries.scalars.sentBackCount, factsOf(3)]).toEqual([4, 1, 'ended']);
+  expect([deliveries.table.count, deliveries.scalars.sentBackCount, infoOf(3)]).toEqual([4, 1, 'ended']);
   first.giveBack(1);
   first.fail(0);
   first.done(2, 4);
   expect([deliveries.memoryLength, deliveries.lowestOffset]).toEqual([768, NEVER]);
   deliveries.scalars.isReset = false;
   unseen.push({ offset: 4 }, { offset: 5 }, { isSentBack: true });
-  expect(take().ids.map(factsOf)).toEqual(['reset 1 0', 'undefined 1 0', 'sentBack 1 0']);
+  expect(take().ids.map(infoOf)).toEqual(['reset 1 0', 'undefined 1 0', 'sentBack 1 0']);
 });
 
 it('whatever workers report, a key has one holder, each message ends in its order, and a snapshot changes nothing', () => {

@@ -3,7 +3,7 @@
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
-import { type CallerInfo, type LimitFacts, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
+import { type CallerInfo, type LimitInfo, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
 import { Shares, type Usage } from '../../machine/shares.ts';
 import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
@@ -34,7 +34,7 @@ export interface DeletedLetters {
   readonly untilMs: number;
 }
 
-type DiskFacts = Pick<LimitFacts, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
+type DiskInfo = Pick<LimitInfo, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
 
 export class Holdings {
   readonly topicNames = new Shares();
@@ -54,15 +54,15 @@ export class Holdings {
   readonly #counted = new Map<Topic, number>();
   readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'outlineLength' | 'workerCount', number>>();
   readonly #outlineMemory = new Shares();
-  readonly #facts: DiskFacts;
+  readonly #info: DiskInfo;
 
-  constructor(facts: DiskFacts) {
-    this.#facts = facts;
+  constructor(info: DiskInfo) {
+    this.#info = info;
   }
 
   /** The limit of the pool `heldMemoryLength`. */
   get heldLimit(): number {
-    return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#facts).heldMemoryLength);
+    return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#info).heldMemoryLength);
   }
 
   addTopic(topic: Topic): void {
@@ -173,7 +173,7 @@ export class Holdings {
   outlineLimitOf(consumer: SharedConsumer): number {
     const limit = this.heldLimit;
     const length = this.#outlineMemory.amountOf(consumer.owner);
-    if (this.#facts.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
+    if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
       return SURE_OUTLINE_COUNT;
     }
     return length < SPARED_SHARE * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;

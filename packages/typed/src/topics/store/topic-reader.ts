@@ -468,11 +468,11 @@ function gapBetween(segmentNumber: number, start: Boundary, end: Boundary): Gap 
 }
 
 function rejectOtherHistory({ name, log }: Topic, offset: number, consumer: string | null): never {
-  const facts = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
+  const details = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
   const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
   const advice =
     consumer === null
       ? 'To go on, read from "start", "now" or a time'
       : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
-  return reject('HISTORY_CHANGED', `the topic has other messages before this place: ${facts}. ${cause}. ${advice}`);
+  return reject('HISTORY_CHANGED', `the topic has other messages before this place: ${details}. ${cause}. ${advice}`);
 }

@@ -146,8 +146,8 @@ export function consumerOf(topic: Topic, name: string): Consumer {
 export function activeConsumerOf(topic: Topic, name: string, epoch: number): SingleConsumer {
   const consumer = consumerOf(topic, name);
   if (consumer.kind !== 'single' || consumer.epoch !== epoch || consumer.isReset) {
-    const facts = `topic=${topic.name} consumer=${name}`;
-    reject('FENCED', `another instance has taken over, or the consumer was reset: ${facts}`);
+    const details = `topic=${topic.name} consumer=${name}`;
+    reject('FENCED', `another instance has taken over, or the consumer was reset: ${details}`);
   }
   return consumer;
 }
@@ -170,8 +170,8 @@ export function refuseEvicted(topic: Topic, name: string, instance: number): voi
 
 export function rejectKind(topic: Topic, { kind, name }: Consumer): never {
   const origin = kind === 'single' ? 'consume(), so it has no workers or dead letters' : 'work()';
-  const facts = `topic=${topic.name} consumer=${name}`;
-  return reject('INVALID_INPUT', `this consumer was made by ${origin}: ${facts}. Use another name, or drop it first`);
+  const details = `topic=${topic.name} consumer=${name}`;
+  return reject('INVALID_INPUT', `this consumer was made by ${origin}: ${details}. Use another name, or drop it first`);
 }
 
 /** The oldest message that the consumer may still need. */
@@ -264,10 +264,10 @@ export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null
 }
 
 export function rejectGone({ name, log }: Topic, wanted: string, consumer: string | null): never {
-  const facts = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${wanted} firstOffset=${log.firstOffset}`;
+  const details = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${wanted} firstOffset=${log.firstOffset}`;
   const advice =
     consumer === null
       ? 'read from "start"'
       : 'delete your checkpoint if you store one, and reset the consumer to "start" with resetConsumer or aeron-topics reset';
-  return reject('MESSAGES_GONE', `retention has deleted unread messages: ${facts}. To go on with a gap, ${advice}`);
+  return reject('MESSAGES_GONE', `retention has deleted unread messages: ${details}. To go on with a gap, ${advice}`);
 }

@@ -80,7 +80,7 @@ final class ClientSide implements AutoCloseable
         commands.put("counters", (a) -> listCounters());
         commands.put("next-session-id", (a) -> Integer.toString(Newer.nextSessionId(aeron, Integer.parseInt(a[0]))));
         commands.put("events", (a) -> String.join("\t", events));
-        commands.put("images-of", (a) -> imageFacts(subscriptions.get(a[0])));
+        commands.put("images-of", (a) -> imageInfo(subscriptions.get(a[0])));
         commands.put("remove-destination", (a) -> removeDestination(publications.get(a[0]), a[1]));
         commands.put("add-receive-destination", (a) -> addReceiveDestination(subscriptions.get(a[0]), a[1]));
         commands.put("remove-receive-destination", (a) -> removeReceiveDestination(subscriptions.get(a[0]), a[1]));
@@ -361,7 +361,7 @@ final class ClientSide implements AutoCloseable
     }
 
     /** session, correlation id, join position, position, end of stream, active transports, source; one image a value. */
-    private static String imageFacts(final Subscription subscription)
+    private static String imageInfo(final Subscription subscription)
     {
         final StringJoiner joiner = new StringJoiner("\t");
         for (final Image image : subscription.images())

@@ -23,17 +23,17 @@ export const CHANNEL_STATUS_TYPE_IDS: ReadonlySet<number> = new Set([
 ]);
 
 /** A counter with all details, for JSON output. */
-export function counterFacts(row: CopiedCounter): Readonly<Record<string, unknown>> {
+export function counterInfo(row: CopiedCounter): Readonly<Record<string, unknown>> {
   const { id, typeId, exactValue: value, registrationId, ownerId, label } = row;
   const referenceId = Number(row.referenceId);
   const status = CHANNEL_STATUS_TYPE_IDS.has(typeId) ? { status: channelEndpointStatusName(Number(value)) } : {};
-  const key = keyFacts(row);
-  const facts = { id, typeId, value, ...status, label, registrationId, ownerId, referenceId };
-  return key === undefined ? facts : { ...facts, key };
+  const key = keyInfo(row);
+  const info = { id, typeId, value, ...status, label, registrationId, ownerId, referenceId };
+  return key === undefined ? info : { ...info, key };
 }
 
 /** The fields of the key. Undefined if the key is malformed or its layout is unknown. */
-function keyFacts({ typeId, key }: CopiedCounter): object | undefined {
+function keyInfo({ typeId, key }: CopiedCounter): object | undefined {
   if (typeId === SYSTEM_COUNTER_TYPE_ID) {
     const systemCounterId = readSystemCounterKey(key);
     return { systemCounterId, name: SYSTEM_COUNTERS.find(({ id }) => id === systemCounterId)?.name };
