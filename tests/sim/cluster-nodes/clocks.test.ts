@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What wrong wall clocks do to cluster time, and so to timers and idempotency keys. */
 import type { ClusterClient } from '@aeron/cluster';
+import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
-import { hasReported, createCounter as service } from './counter-service.ts';
+import { count, expectCount, hasReported, createCounter as service } from './counter-service.ts';
 
 const DAY_MS = 86_400_000;
 const CLOSE_MS = 200;
+/** A time in ns since 1970 is above 2^53, so the codecs decode it as a bigint. */
+const NANOSECOND_CLOCK = { 'aeron.cluster.clock': 'NANOS' };
 
 /** Cluster time minus the true time. */
 async function errorMs(cluster: SimulatedCluster, client: ClusterClient): Promise<number> {
@@ -91,4 +94,27 @@ it('a single member follows a step only when it has lasted for a minute @nightly
     expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
     await cluster.advance(11_000); // the rest of the minute
     expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
+  }));
+
+it('three members with the nanosecond clock elect a leader, commit, and fail over', () =>
+  simulate({ service, nodes: 3, properties: NANOSECOND_CLOCK }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    expect(await count(client)).toBe(1);
+    leader.kill();
+    await cluster.until(() => cluster.leader !== undefined && cluster.leader !== leader);
+    expect(await count(client)).toBe(2);
+  }));
+
+it('a member that has lost its disk copies a snapshot whose time is in ns', () =>
+  simulate({ service, nodes: 3, properties: NANOSECOND_CLOCK }, async (cluster) => {
+    await count(await cluster.connect());
+    await cluster.snapshot();
+    const follower = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
+    follower.kill();
+    follower.wipeDisk();
+    await expectCount(cluster, 1);
+    const { files } = cluster.world.platform(follower.host.name);
+    const snapshots = readRecordingLog(files, '/data/cluster').filter(({ type }) => type === 'SNAPSHOT');
+    expect(snapshots[0]?.timestamp).toBeGreaterThan(Number.MAX_SAFE_INTEGER);
   }));

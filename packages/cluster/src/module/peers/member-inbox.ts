@@ -6,17 +6,21 @@ import { PeerReader } from '@aeron/client/internal';
 import { ControlledAction, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
+  type DiskReportFlyweight,
   type MemberBuildFields,
   type MemberConfigurationFields,
   type MemberRequestFields,
   type MemberResponseFields,
+  type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/cluster';
 import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
-import { SbeRouter } from '@aeron/codecs/sbe';
+import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type {
+  DiskReport,
   MemberMessage,
+  NewLeadershipTerm,
   ReadMessage,
   ReadPosition,
   ReadPositionRequest,
@@ -75,39 +79,68 @@ export type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
 
-type Message = OwnedMessages[keyof OwnedMessages];
-type Route = { readonly owner: keyof OwnedMessages; readonly sender?: string };
+type ClusterMessages = typeof CLUSTER_SCHEMA.messages;
+type MessageName = OwnedMessages[keyof OwnedMessages]['type'];
 
-/** For each message: its owner, and the field that names its sender. */
-const ROUTES: Readonly<Record<Message['type'], Route>> = {
-  CanvassPosition: { owner: 'rules', sender: 'followerMemberId' },
-  RequestVote: { owner: 'rules', sender: 'candidateMemberId' },
-  Vote: { owner: 'rules', sender: 'followerMemberId' },
-  NewLeadershipTerm: { owner: 'rules', sender: 'leaderMemberId' },
-  AppendPosition: { owner: 'rules', sender: 'followerMemberId' },
-  CommitPosition: { owner: 'rules', sender: 'leaderMemberId' },
-  CatchupPosition: { owner: 'rules', sender: 'followerMemberId' },
-  StopCatchup: { owner: 'rules' },
-  LeadershipTransfer: { owner: 'rules', sender: 'leaderMemberId' },
-  TerminationPosition: { owner: 'rules' },
-  TerminationAck: { owner: 'rules', sender: 'memberId' },
-  ReadHeartbeat: { owner: 'reads', sender: 'memberId' },
-  ReadHeartbeatAck: { owner: 'reads', sender: 'memberId' },
-  ReadPositionRequest: { owner: 'reads', sender: 'memberId' },
-  ReadPosition: { owner: 'readers', sender: 'memberId' },
-  DiskQuery: { owner: 'survey', sender: 'memberId' },
-  DiskReport: { owner: 'survey', sender: 'memberId' },
-  ServiceDigest: { owner: 'digests', sender: 'memberId' },
-  NoServiceDigest: { owner: 'digests', sender: 'memberId' },
-  MemberConfiguration: { owner: 'configurations' },
-  MemberBuild: { owner: 'changes', sender: 'memberId' },
-  MemberRequest: { owner: 'changes', sender: 'memberId' },
-  MemberResponse: { owner: 'changes', sender: 'memberId' },
-  BackupQuery: { owner: 'backups' },
-  HeartbeatRequest: { owner: 'backups' },
-  StandbySnapshot: { owner: 'backups' },
-  ChallengeResponse: { owner: 'backups' },
-};
+/** @param senderId is left out if the message does not name its sender. */
+type Deliver = <Owner extends keyof OwnedMessages>(
+  header: Header,
+  owner: Owner,
+  message: OwnedMessages[Owner],
+  senderId?: number,
+) => void;
+
+/** Each row names the owner and the sender of a message. The compiler checks that the decoded fields suit the owner. */
+function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, Header, void>, MessageName>> {
+  return {
+    CanvassPosition: (m, header) => deliver(header, 'rules', decode('CanvassPosition', m), m.followerMemberId),
+    RequestVote: (m, header) => deliver(header, 'rules', decode('RequestVote', m), m.candidateMemberId),
+    Vote: (m, header) => deliver(header, 'rules', decode('Vote', m), m.followerMemberId),
+    NewLeadershipTerm: (m, header) => deliver(header, 'rules', decodeNewLeadershipTerm(m), m.leaderMemberId),
+    AppendPosition: (m, header) => deliver(header, 'rules', decode('AppendPosition', m), m.followerMemberId),
+    CommitPosition: (m, header) => deliver(header, 'rules', decode('CommitPosition', m), m.leaderMemberId),
+    CatchupPosition: (m, header) => deliver(header, 'rules', decode('CatchupPosition', m), m.followerMemberId),
+    StopCatchup: (m, header) => deliver(header, 'rules', decode('StopCatchup', m)),
+    LeadershipTransfer: (m, header) => deliver(header, 'rules', decode('LeadershipTransfer', m), m.leaderMemberId),
+    TerminationPosition: (m, header) => deliver(header, 'rules', decode('TerminationPosition', m)),
+    TerminationAck: (m, header) => deliver(header, 'rules', decode('TerminationAck', m), m.memberId),
+    ReadHeartbeat: (m, header) => deliver(header, 'reads', decode('ReadHeartbeat', m), m.memberId),
+    ReadHeartbeatAck: (m, header) => deliver(header, 'reads', decode('ReadHeartbeatAck', m), m.memberId),
+    ReadPositionRequest: (m, header) => deliver(header, 'reads', decode('ReadPositionRequest', m), m.memberId),
+    ReadPosition: (m, header) => deliver(header, 'readers', decode('ReadPosition', m), m.memberId),
+    DiskQuery: (m, header) => deliver(header, 'survey', decode('DiskQuery', m), m.memberId),
+    DiskReport: (m, header) => deliver(header, 'survey', decodeDiskReport(m), m.memberId),
+    ServiceDigest: (m, header) => deliver(header, 'digests', decode('ServiceDigest', m), m.memberId),
+    NoServiceDigest: (m, header) => deliver(header, 'digests', decode('NoServiceDigest', m), m.memberId),
+    MemberConfiguration: (m, header) => deliver(header, 'configurations', decode('MemberConfiguration', m)),
+    MemberBuild: (m, header) => deliver(header, 'changes', decode('MemberBuild', m), m.memberId),
+    MemberRequest: (m, header) => deliver(header, 'changes', decode('MemberRequest', m), m.memberId),
+    MemberResponse: (m, header) => deliver(header, 'changes', decode('MemberResponse', m), m.memberId),
+    BackupQuery: (m, header) => deliver(header, 'backups', decode('BackupQuery', m)),
+    HeartbeatRequest: (m, header) => deliver(header, 'backups', decode('HeartbeatRequest', m)),
+    StandbySnapshot: (m, header) => deliver(header, 'backups', decode('StandbySnapshot', m)),
+    ChallengeResponse: (m, header) => deliver(header, 'backups', decode('ChallengeResponse', m)),
+  };
+}
+
+function decode<Name extends MessageName, Fields extends object>(
+  type: Name,
+  flyweight: { toObject(): Fields },
+): Fields & { readonly type: Name } {
+  return Object.assign(flyweight.toObject(), { type });
+}
+
+/** A cluster time in ns is decoded as a bigint. The module keeps each time as a number, as `ClusterClock` does. */
+function decodeNewLeadershipTerm(flyweight: NewLeadershipTermFlyweight): NewLeadershipTerm {
+  const message = decode('NewLeadershipTerm', flyweight);
+  return { ...message, timestamp: Number(message.timestamp) };
+}
+
+/** Converts the times of the snapshots, for the same reason as `decodeNewLeadershipTerm`. */
+function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
+  const report = decode('DiskReport', flyweight);
+  return { ...report, snapshots: report.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })) };
+}
 
 export class MemberInbox {
   /** Whether a member of the reference implementation was heard. */
@@ -125,12 +158,7 @@ export class MemberInbox {
   #hasHistory = false;
 
   constructor(subscription: Subscription, dependencies: GateDependencies, assembly: Ledger) {
-    const handlers = Object.entries(ROUTES).map(([type, route]) => [
-      type,
-      (received: { toObject(): object }, header: Header) =>
-        this.#deliver(Object.assign(received.toObject(), { type }) as Message, route, header),
-    ]);
-    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>(CLUSTER_SCHEMA, Object.fromEntries(handlers));
+    const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
@@ -185,8 +213,7 @@ export class MemberInbox {
     return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
   }
 
-  #deliver(message: Message, { owner, sender }: Route, header: Header): void {
-    const memberId = sender === undefined ? undefined : (message as unknown as Record<string, number>)[sender];
+  readonly #deliver: Deliver = (header, owner, message, memberId) => {
     const wallMs = this.#wallMs;
     if (this.#gate.hasOtherConfiguration && owner !== 'configurations' && owner !== 'backups') {
       this.onOtherConfiguration?.(memberId ?? -1);
@@ -196,15 +223,15 @@ export class MemberInbox {
       return;
     }
     if (owner !== 'backups') {
-      if (!this.#gate.admitsMessage(message as PeerMessage, memberId, wallMs !== undefined, header)) {
+      if (!this.#gate.admitsMessage(message, memberId, wallMs !== undefined, header)) {
         return;
       }
       this.hasReferencePeer ||= wallMs === undefined;
     }
-    if (wallMs === undefined && sender === 'leaderMemberId') {
+    if (wallMs === undefined && 'leaderMemberId' in message) {
       Object.assign(message, { isFromReference: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
-    this.owners[owner]?.(message as never, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
-  }
+    this.owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
+  };
 }
