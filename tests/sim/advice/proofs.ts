@@ -44,7 +44,15 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['JOIN', 'GUESSED_ID'],
     ['shutdown', 'PEER_VERSION'],
   ],
-  'cluster/src/module/recovery/install-snapshot.ts': [
+  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_PIECE]],
+  'cluster/src/module/recovery/repair-member.ts': [
+    ['fileRemedy', PIECE_NEEDED],
+    ['RESTORE', 'NO_SOURCE'],
+  ],
+  'cluster/src/module/recovery/start-member.ts': [
+    ['reconfigure', by('tests/cluster/backup-seed.test.ts', 'reconfigure changes term length')],
+  ],
+  'cluster/src/module/recovery/wait-reporter.ts': [
     ['FORCE', 'MAJORITY_LOST'],
     ['RESTORE', 'MAJORITY_LOST'],
     ['RESTORE', 'RESTORED_ALONE'],
@@ -53,12 +61,6 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['remedyText', 'ALL_DAMAGED'],
     ['RESTORE', 'ALL_DAMAGED'],
     ['fileRemedy', ALL_NEED_PIECE],
-    ['fileRemedy', PIECE_NEEDED],
-    ['RESTORE', 'NO_SOURCE'],
-  ],
-  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_PIECE]],
-  'cluster/src/module/recovery/start-member.ts': [
-    ['reconfigure', by('tests/cluster/backup-seed.test.ts', 'reconfigure changes term length')],
   ],
   'cluster/src/service/file-mender.ts': [
     ['fileRemedy', PIECE_NEEDED],

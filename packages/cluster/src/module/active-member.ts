@@ -9,16 +9,10 @@
 
 import type { Subscription } from '@aeron/client';
 import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
-import {
-  AgentTerminationError,
-  announcedCounterWaitQueue,
-  type CycleTime,
-  type Job,
-  NS_PER_MS,
-  type WaitQueue,
-} from '@aeron/core/internal';
+import { announcedCounterWaitQueue, type CycleTime, type Job, NS_PER_MS, type WaitQueue } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
+import type { Effect } from '../consensus/effects.ts';
 import type { Input } from '../consensus/inputs.ts';
 import { APPEND_POSITION_DISK_SHIFT } from '../consensus/messages.ts';
 import type { DigestExchange } from '../divergence/digest-exchange.ts';
@@ -29,7 +23,8 @@ import { RuleEvents } from './base/member-events.ts';
 import type { ModuleDependencies } from './base/module-dependencies.ts';
 import type { ServiceAcks } from './base/service-acks.ts';
 import type { ServiceLink } from './base/service-link.ts';
-import { EffectActions, type EffectTargets, RuleRunner } from './effect-actions.ts';
+import { EffectActions, RuleRunner } from './effect-actions.ts';
+import { Housekeeping } from './housekeeping.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
 import { consensusSettings } from './log/consensus-settings.ts';
 import { updateLogDestinations } from './log/leader-log.ts';
@@ -37,18 +32,17 @@ import { LogDestinations } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
-import { SnapshotProgress } from './log/module-snapshot.ts';
 import type { MemberProgresses } from './log/service-requests.ts';
 import { LeaderWork } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
-import { FileRetention } from './operating/file-retention.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { NodeControl } from './operating/node-control.ts';
 import { StatusDisplay } from './operating/status-display.ts';
 import { StorageReserve } from './operating/storage-reserve.ts';
-import { SnapshotSchedule } from './operating/take-snapshot.ts';
+import { ConfigurationExchange } from './peers/configuration-exchange.ts';
+import type { InboxHandlers } from './peers/member-inbox.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import { TimeKeeper } from './peers/time-keeper.ts';
 import type { StartedMember } from './recovery/start-member.ts';
@@ -81,6 +75,9 @@ export class ActiveMember {
   readonly #state: ReplicatedState;
   readonly #logDependencies: LogDependencies;
   readonly #actions: EffectActions;
+  readonly #events: RuleEvents;
+  readonly #timeKeeper: TimeKeeper;
+  readonly #inboxHandlers: InboxHandlers;
   readonly #watch: LogWatch;
   readonly #links: MemberLinks;
   readonly #clients: ClientSide;
@@ -112,34 +109,28 @@ export class ActiveMember {
       counters.commitPosition.id,
     );
     this.schedule = new MemberSchedule(slowJob, () => this.#advance());
-    const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => {
-      events.onEffect(effect);
-      timeKeeper.onEffect(effect);
-      extension?.onEffect(effect);
-      if (effect.type === 'electionStarted') {
-        this.#reserve.onElection();
-      }
-      this.#actions.carryOut(effect);
-    });
+    const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => this.#onEffect(effect));
     const log = this.#createLogDependencies(dependencies, started, rules);
     this.#logDependencies = log;
-    const events = new RuleEvents(log, view);
+    const configurations = this.#createConfigurationExchange(started);
+    this.#events = new RuleEvents(log, view);
     this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceJob);
     const maintenance = new Maintenance(log, view, started);
     this.maintenance = maintenance;
     const hasReferencePeer = (): boolean => inbox.hasReferencePeer;
     const timeKeeper = new TimeKeeper(shared, view, hasReferencePeer);
+    this.#timeKeeper = timeKeeper;
     const toggle = new ControlToggle(counters.controlToggle);
     this.#toggle = toggle;
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
     const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasReferencePeer });
-    const changes = new MemberChanges(sessions, started, maintenance, dependencies.progresses);
+    const changes = new MemberChanges(sessions, { links, inbox, configurations }, maintenance, dependencies.progresses);
     this.changes = changes;
     this.#clients = new ClientSide(sessions, { queries: this.#queries, changes, links, serviceLink }, trySnapshot);
     this.#divergence = this.#createDivergenceGuard(dependencies, hasReferencePeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    this.#routeMessages(dependencies, started, { events, timeKeeper, backups });
+    shared.roster.onChange(() => updateLogDestinations(log));
     this.#leaderWork = new LeaderWork(sessions);
     this.#reserve = new StorageReserve(log, { view, admission: this.#clients.admission, trySnapshot });
     const status = new StatusDisplay(log, view);
@@ -147,8 +138,18 @@ export class ActiveMember {
     const clients = this.#clients;
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
     this.#actions = new EffectActions(log, targets);
-    const polled = { view, started, timeKeeper, changes, backups, watch: this.#watch, reserve: this.#reserve };
+    const polled = {
+      view,
+      started,
+      timeKeeper,
+      changes,
+      configurations,
+      backups,
+      watch: this.#watch,
+      reserve: this.#reserve,
+    };
     this.housekeeping = new Housekeeping(log, { ...targets, ...polled, actions: this.#actions });
+    this.#inboxHandlers = this.#createInboxHandlers(dependencies, started, { backups, configurations });
     this.#addInputs(started, rules);
     extension?.start(extensionControl(sessions, clients));
   }
@@ -196,24 +197,34 @@ export class ActiveMember {
       trySnapshot,
       releaseAnswers: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
-          serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // queries can fill the stream
+          serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // the stream may be full of queries
         }
       },
       transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
     });
   }
 
-  /** Names the part that gets each kind of message from the other members, and each change of the members. */
-  #routeMessages(
-    { shared, progresses }: MemberDependencies,
-    { inbox, survey, configurations }: StartedMember,
-    { events, timeKeeper, backups }: { events: RuleEvents; timeKeeper: TimeKeeper; backups: BackupRequests },
-  ): void {
+  #createConfigurationExchange({ links, exchangeState }: StartedMember): ConfigurationExchange {
+    const { view } = this;
+    const log = this.#logDependencies;
+    return new ConfigurationExchange(log, links, exchangeState, {
+      adopt: (configuration) => log.submit({ type: 'configurationHeard', configuration }),
+      isCommitted: () => view.isConfigurationCommitted,
+      lostIds: () => lostIds(log, view),
+    });
+  }
+
+  /** Names the part that gets each kind of message from the other members. */
+  #createInboxHandlers(
+    { progresses }: MemberDependencies,
+    { inbox, survey }: StartedMember,
+    { backups, configurations }: { backups: BackupRequests; configurations: ConfigurationExchange },
+  ): InboxHandlers {
     const { submit } = this.#logDependencies;
-    inbox.owners = {
+    const owners: InboxHandlers['owners'] = {
       rules: (message, origin) => {
-        timeKeeper.onMessage(message, origin);
-        events.onMessage(message);
+        this.#timeKeeper.onMessage(message, origin);
+        this.#events.onMessage(message);
         progresses.onMessage(message, this.#now.ns);
         survey.onMessage(message);
         submit(message);
@@ -236,23 +247,32 @@ export class ActiveMember {
       configurations: (message, origin) => configurations.onMessage(message, origin),
       changes: (message, origin) => this.changes.onMessage(message, origin),
     };
-    inbox.replicas.knownTermId = () => this.view.leadershipTermId;
-    configurations.owner = {
-      adopt: (configuration) => submit({ type: 'configurationHeard', configuration }),
-      isCommitted: () => this.view.isConfigurationCommitted,
-      lostIds: () => lostIds(shared, this.view),
+    return {
+      owners,
+      onOtherConfiguration: (memberId) => configurations.sendTo(memberId),
+      knownTermId: () => this.view.leadershipTermId,
     };
-    shared.roster.onChange(() => updateLogDestinations(this.#logDependencies));
   }
 
   #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): void {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
-    inbox.wakes(schedule.addInput(() => inbox.poll(), { repeats: false }));
+    inbox.wakes(schedule.addInput(() => inbox.poll(this.#inboxHandlers), { repeats: false }));
     serviceLink.wakes(schedule.addInput(() => serviceLink.poll(), { repeats: true }));
     this.#clients.ingress.job = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
     schedule.startTicks(() => rules.submit(TICK), longestParkNs(config));
+  }
+
+  /** Carries out one effect of the rules. The parts that only observe effects see it first. */
+  #onEffect(effect: Effect): void {
+    this.#events.onEffect(effect);
+    this.#timeKeeper.onEffect(effect);
+    this.#logDependencies.extension?.onEffect(effect);
+    if (effect.type === 'electionStarted') {
+      this.#reserve.onElection();
+    }
+    this.#actions.carryOut(effect);
   }
 
   /** Does what follows from the inputs: appends or reads entries, and reports positions. @returns the work count. */
@@ -382,122 +402,7 @@ export class ActiveMember {
   }
 }
 
-interface HousekeepingDependencies extends EffectTargets {
-  readonly view: ConsensusView;
-  readonly started: StartedMember;
-  readonly timeKeeper: TimeKeeper;
-  readonly changes: MemberChanges;
-  readonly backups: BackupRequests;
-  readonly watch: LogWatch;
-  readonly reserve: StorageReserve;
-  readonly actions: EffectActions;
-}
-
-/**
- * The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status.
- */
-class Housekeeping {
-  /** Whether a client has sent something since the last report to the rules. */
-  hasHeardClient = false;
-  readonly #dependencies: LogDependencies;
-  readonly #parts: HousekeepingDependencies;
-  readonly #snapshotSchedule: SnapshotSchedule;
-  readonly #snapshotProgress: SnapshotProgress;
-  readonly #fileRetention: FileRetention;
-
-  constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
-    this.#dependencies = dependencies;
-    this.#parts = parts;
-    this.#fileRetention = new FileRetention(dependencies, () => parts.toggle.tryRequest('SNAPSHOT'));
-    this.#snapshotProgress = new SnapshotProgress(dependencies);
-    this.#snapshotSchedule = new SnapshotSchedule(dependencies, parts.view, () => parts.toggle.tryRequest('SNAPSHOT'));
-  }
-
-  poll(nowNs: number): void {
-    const parts = this.#parts;
-    if (this.#dependencies.archive.state !== 'CONNECTED') {
-      throw new AgentTerminationError('the archive of this member is gone');
-    }
-    parts.links.poll(nowNs);
-    parts.timeKeeper.poll();
-    parts.divergence.poll(nowNs);
-    this.#snapshotSchedule.poll(nowNs);
-    parts.changes.poll(nowNs);
-    parts.started.configurations.poll(nowNs);
-    parts.maintenance.poll(nowNs);
-    if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
-      this.#fileRetention.poll(nowNs, parts.reserve);
-    }
-    parts.backups.poll(nowNs);
-    parts.state.onCommit(parts.view.commitPosition);
-    this.#checkServicesAndLog(nowNs);
-    this.#pollOperators();
-    this.#pollClients(nowNs);
-    this.#dependencies.extension?.slowWork(nowNs);
-    this.#reportStatus(nowNs);
-  }
-
-  #checkServicesAndLog(nowNs: number): void {
-    const { started, view, watch } = this.#parts;
-    if (!['TERMINATING', 'CLOSED'].includes(view.moduleState)) {
-      started.serviceWatch.check();
-      started.hangWatch?.check(nowNs);
-    }
-    const { publication } = this.#dependencies.streams;
-    // A single voter has nobody to transfer leadership to.
-    if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
-      started.serviceProgress?.check(nowNs, publication, view.commitPosition);
-    }
-    const failure = watch.failure(nowNs, view);
-    if (failure !== undefined) {
-      this.#dependencies.submit(failure);
-    }
-  }
-
-  #pollOperators(): void {
-    const { actions, nodeControl, toggle, view } = this.#parts;
-    if (view.moduleState === 'ACTIVE') {
-      nodeControl.poll();
-    }
-    const action = toggle.requested;
-    // A new leader may still store the snapshot of the last one. The log would have to wait for its services.
-    if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
-      this.#dependencies.submit({ type: 'control', action });
-    }
-  }
-
-  #pollClients(nowNs: number): void {
-    const { clients, maintenance, reserve, state, view } = this.#parts;
-    reserve.poll(nowNs);
-    maintenance.isDiskLow = reserve.isNear;
-    if (reserve.isClosed) {
-      state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
-    }
-    if (view.isAppending) {
-      clients.pollSessions(nowNs);
-    }
-    clients.reviewCallers(nowNs);
-    clients.replyPort?.poll(nowNs);
-    const { readers } = clients;
-    if (readers.isServing || readers.isBusy) {
-      readers.poll(nowNs);
-    }
-  }
-
-  #reportStatus(nowNs: number): void {
-    const { reserve, state, status, view, watch } = this.#parts;
-    const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
-    const info = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
-    this.#dependencies.submit(watch.status(nowNs, info));
-    this.hasHeardClient = false;
-    status.showStates();
-    status.showPauses(nowNs, watch);
-    status.showProblem();
-    status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
-  }
-}
-
-/** A follower needs only its leader. */
+/** The members that may not know this member's address. A follower that has a leader need not be found by others. */
 function lostIds({ roster }: ModuleDependencies, { followerIdsInStep, role, leaderMemberId }: ConsensusView): number[] {
   const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : roster.others.map(({ id }) => id);
   return ids.filter((id) => !followerIdsInStep.includes(id));

@@ -13,7 +13,7 @@ export class Roster {
   /** All members, this one included. */
   members: readonly ClusterMember[];
   readonly #memberFiles: Pick<MemberFiles, 'change'>;
-  readonly #listeners: (() => void)[] = [];
+  #listeners: readonly (() => void)[] = [];
 
   constructor(memberFiles: Pick<MemberFiles, 'change'>, { configuration, memberId }: StoredMembership) {
     this.#memberFiles = memberFiles;
@@ -49,9 +49,16 @@ export class Roster {
     return member;
   }
 
-  /** The listeners are called in their order, after members, roles or addresses have changed. */
-  onChange(listener: () => void): void {
-    this.#listeners.push(listener);
+  /**
+   * Adds a listener for changes of members, roles or addresses. Listeners are called in the order of their addition.
+   *
+   * @returns a function that removes the listener.
+   */
+  onChange(listener: () => void): () => void {
+    this.#listeners = [...this.#listeners, listener];
+    return () => {
+      this.#listeners = this.#listeners.filter((each) => each !== listener);
+    };
   }
 
   /**

@@ -11,7 +11,7 @@ import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '..
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import { requestInstall } from '../recovery/install-snapshot.ts';
+import { requestInstall } from '../recovery/repair-member.ts';
 
 const SUBJECT = 'divergence';
 /** The time that a snapshot waits for a vote that the members who run may be unable to decide. */

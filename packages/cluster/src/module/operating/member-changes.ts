@@ -31,9 +31,10 @@ import {
 } from '../../protocol/member-request.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberProgresses } from '../log/service-requests.ts';
+import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { ChangeMessage, Origin } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
-import type { Peers } from '../recovery/install-snapshot.ts';
+import type { Peers } from '../recovery/start-dependencies.ts';
 import type { Maintenance } from './maintenance.ts';
 import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
@@ -79,9 +80,13 @@ interface Attempt {
   readonly heardMs: number;
 }
 
+interface ChangePeers extends Pick<Peers, 'inbox' | 'links'> {
+  readonly configurations: ConfigurationExchange;
+}
+
 export class MemberChanges {
   readonly #dependencies: SessionDependencies;
-  readonly #peers: Peers;
+  readonly #peers: ChangePeers;
   readonly #maintenance: Maintenance;
   readonly #progresses: MemberProgresses;
   /** The requests that this member repeats for tools and new members, by correlation id. */
@@ -93,7 +98,12 @@ export class MemberChanges {
   #told = { leadershipTermId: NULL_VALUE, atNs: 0 };
   #retryAtNs = 0;
 
-  constructor(dependencies: SessionDependencies, peers: Peers, maintenance: Maintenance, progresses: MemberProgresses) {
+  constructor(
+    dependencies: SessionDependencies,
+    peers: ChangePeers,
+    maintenance: Maintenance,
+    progresses: MemberProgresses,
+  ) {
     this.#progresses = progresses;
     this.#dependencies = dependencies;
     this.#peers = peers;

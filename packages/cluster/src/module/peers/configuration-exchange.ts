@@ -23,14 +23,14 @@ import type { MemberLinks } from './member-links.ts';
 import { versionOf } from './peer-gate.ts';
 
 const REPEAT_INTERVAL_NS = 250_000_000;
-/** The messages that show another configuration come in bursts. */
+/** Messages that show another configuration come in bursts, so the answers to one member are this far apart. */
 const MIN_INTERVAL_NS = 20_000_000;
-/** A member that must end first answers the tool that may have asked for that. */
+/** A member that must end waits this long, so that it can answer the tool that has asked for the change. */
 const END_DELAY_NS = 200_000_000;
-/** A member that has moved says after this time that it has found nobody. */
+/** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
 
-/** The consensus rules, once they run. */
+/** Who decides on the configuration: the starting member, and later the consensus rules. */
 export interface ConfigurationOwner {
   /** Stores a configuration that replaces the present one. */
   adopt(configuration: MemberConfiguration): void;
@@ -47,71 +47,84 @@ interface Ending {
   readonly atNs: number;
 }
 
-export class ConfigurationExchange {
-  owner: ConfigurationOwner;
+/** What the exchange remembers. The starting member passes it on to the active member. */
+export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
   ending: Ending | undefined;
+  /** Set when the log of this member has turned out to differ from that of the cluster. */
+  fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
+  /** When the configuration was last sent to each member. */
+  readonly sentAtNs = new Map<number, number>();
+  repeatAtNs: number;
+  /** Whether the member has been in a term since its start. */
+  hasServed = false;
+  /** When a member that has moved warns that it reaches nobody. Infinity once it has heard another member. */
+  noticeAtNs: number;
+
+  constructor(nowNs: number) {
+    this.repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+    this.noticeAtNs = nowNs + NOTICE_DELAY_NS;
+  }
+}
+
+export class ConfigurationExchange {
+  /** Stops announcing changes of the configuration, so that another exchange can continue with the same state. */
+  readonly close: () => void;
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
-  readonly #sentAtNs = new Map<number, number>();
-  #repeatAtNs: number;
-  /** Whether the member has been in a term since its start. */
-  #hasServed = false;
-  /** Infinity once it has heard another member. */
-  #noticeAtNs: number;
-  /** Set when the log of this member has turned out to be another one than that of the cluster. */
-  #fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
+  readonly #state: ExchangeState;
+  readonly #owner: ConfigurationOwner;
 
-  constructor(dependencies: ModuleDependencies, links: MemberLinks) {
-    const { platform, roster } = dependencies;
+  constructor(dependencies: ModuleDependencies, links: MemberLinks, state: ExchangeState, owner: ConfigurationOwner) {
+    const { roster } = dependencies;
     this.#dependencies = dependencies;
     this.#links = links;
-    this.#repeatAtNs = platform.clock.nanoTime() + REPEAT_INTERVAL_NS;
-    this.#noticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
-    this.owner = {
-      adopt: (configuration) => roster.store(configuration),
-      isCommitted: () => false,
-      lostIds: () => roster.others.map(({ id }) => id),
-    };
-    roster.onChange(() => {
+    this.#state = state;
+    this.#owner = owner;
+    this.close = roster.onChange(() => {
       for (const { id } of roster.others) {
         links.send(id, this.#message(false));
       }
     });
   }
 
+  /** See `ExchangeState.ending`. */
+  get ending(): Ending | undefined {
+    return this.#state.ending;
+  }
+
   /** Call it every few milliseconds. @throws AgentTerminationError if the member must end or restart. */
   poll(nowNs: number): void {
-    if (this.#fork !== undefined) {
-      this.#dependencies.memberFiles.change(this.#fork);
-      throw restartRequest(this.#fork.repairCause.reason);
+    if (this.#state.fork !== undefined) {
+      this.#dependencies.memberFiles.change(this.#state.fork);
+      throw restartRequest(this.#state.fork.repairCause.reason);
     }
-    if (this.ending !== undefined && nowNs >= this.ending.atNs) {
-      const { isExpected, reason } = this.ending;
+    if (this.#state.ending !== undefined && nowNs >= this.#state.ending.atNs) {
+      const { isExpected, reason } = this.#state.ending;
       if (isExpected) {
         this.#dependencies.notice(reason);
       }
       throw new AgentTerminationError(reason, { isExpected });
     }
-    this.#hasServed ||= this.owner.isCommitted();
-    if (nowNs >= this.#repeatAtNs) {
-      this.#repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
-      const ids = this.owner.lostIds();
+    this.#state.hasServed ||= this.#owner.isCommitted();
+    if (nowNs >= this.#state.repeatAtNs) {
+      this.#state.repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+      const ids = this.#owner.lostIds();
       for (const id of ids) {
         this.sendTo(id);
       }
-      if (ids.length > 0 && !this.owner.isCommitted()) {
+      if (ids.length > 0 && !this.#owner.isCommitted()) {
         this.#callNamedMembers(nowNs);
       }
     }
   }
 
-  /** @param joinId of the request that this answers. */
+  /** @param joinId the id of the join request that this message answers, if any. */
   sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     const isMember = this.#dependencies.roster.members.some(({ id }) => id === memberId);
-    if (isMember && nowNs >= (this.#sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
-      this.#sentAtNs.set(memberId, nowNs);
+    if (isMember && nowNs >= (this.#state.sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
+      this.#state.sentAtNs.set(memberId, nowNs);
       this.#links.send(memberId, { ...this.#message(false), joinId });
     }
   }
@@ -120,25 +133,25 @@ export class ConfigurationExchange {
   onMessage(message: ConfigurationMessage, { hasHistory, identity }: Origin): void {
     const { config, memberFiles, roster } = this.#dependencies;
     const heard = configurationOf(message);
-    // A command has named the members with which this one begins a history.
-    if (awaitsHistory(memberFiles.record) || this.ending !== undefined || this.#fork !== undefined) {
+    // A restored member keeps the configuration that the operator's command has given it, until it has a history id.
+    if (awaitsHistory(memberFiles.record) || this.#state.ending !== undefined || this.#state.fork !== undefined) {
       return;
     }
-    // A replica is told the members, and tells nothing. It may name any address, so an unknown one gets the answer only
-    // with its key.
+    // A replica learns the configuration, but can't change it. It may name any address as its own, so an answer to an
+    // unknown address can be read only with the replica's key.
     if (identity.startsWith('replica:')) {
       if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
         this.#answer(senderOf(message), identity);
       }
       return;
     }
-    // Without a history id, only the address of the sender tells its own cluster from another one that lists this
-    // member.
+    // A member without a history id can recognise its own cluster only by the sender's address. Another cluster may
+    // list this member too.
     const sender = senderOf(message);
     if (memberFiles.record.historyId === undefined && memberLike(roster.configuration.members, sender) === undefined) {
       return;
     }
-    this.#noticeAtNs = Number.POSITIVE_INFINITY;
+    this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
       memberWith({ id: roster.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
@@ -155,9 +168,9 @@ export class ConfigurationExchange {
     if (action === 'fork') {
       const details = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
       const reason = `its directory has gone back to before a change of the members: ${details}`;
-      this.#fork = { configuration, repairCause: { kind: 'LOST', reason } };
+      this.#state.fork = { configuration, repairCause: { kind: 'LOST', reason } };
     } else if (action === 'adopt') {
-      this.owner.adopt(configuration);
+      this.#owner.adopt(configuration);
     } else {
       roster.store(configuration);
     }
@@ -172,7 +185,7 @@ export class ConfigurationExchange {
     const senderId = sender.id;
     if (memberLike(configuration.members, sender)?.id === senderId) {
       this.#links.send(senderId, this.#message(true));
-    } else if (this.owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
+    } else if (this.#owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
       this.#links.sendToStranger(sender.consensusEndpoint, this.#message(true), owner);
     }
   }
@@ -185,8 +198,8 @@ export class ConfigurationExchange {
       for (const named of config.members.filter((each) => memberLike(members, each) === undefined)) {
         this.#links.sendToStranger(named.consensusEndpoint, this.#message(false));
       }
-      if (nowNs >= this.#noticeAtNs && !this.#hasServed) {
-        this.#noticeAtNs = Number.POSITIVE_INFINITY;
+      if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
+        this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
         const problem = `this member has moved, and reaches no other: addresses=${roster.others.map(addressOf).join(' ')}`;
         onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.NAME_PEERS}`, { category: 'WARN' }));
       }
@@ -200,7 +213,7 @@ export class ConfigurationExchange {
     return recordingLog.terms.findLast((term) => term.termBaseLogPosition < position)?.leadershipTermId ?? NULL_VALUE;
   }
 
-  /** @param configuration lacks this member, or has it at another address. */
+  /** Schedules the end of this member. @param configuration omits this member, or lists it at another address. */
   #end(configuration: MemberConfiguration): void {
     const { members } = configuration;
     const { config, memberFiles, platform, roster } = this.#dependencies;
@@ -209,7 +222,7 @@ export class ConfigurationExchange {
     const address = own && addressOf(memberWith(own));
     let cause: string | Refusal;
     if (memberFiles.record.historyId === undefined && config.join.length === 0) {
-      // Its id is only a guess of its settings, so what the cluster says about that id does not concern it.
+      // The member has taken its id only from its settings. So the cluster may mean another member by that id.
       const listedId = memberLike(members, config.member)?.id ?? 'none';
       cause = refuse(
         'NOT_LISTED',
@@ -218,18 +231,18 @@ export class ConfigurationExchange {
     } else if (address === undefined) {
       cause = `member ${memberId} ends, because it was removed from the cluster. ${REMEDIES.JOIN}`;
       noteRemoval(platform.files, config.clusterDirectoryName, cause);
-    } else if (this.#hasServed) {
+    } else if (this.#state.hasServed) {
       cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${REMEDIES.OWN_ADDRESS}`;
     } else {
       cause = refuse('MOVED', `memberId=${memberId} address=${address}`);
     }
     const reason = typeof cause === 'string' ? cause : refusalError(cause, config.clusterDirectoryName).message;
     const atNs = platform.clock.nanoTime() + END_DELAY_NS;
-    this.ending = { reason, configuration, isExpected: reason === cause, atNs };
+    this.#state.ending = { reason, configuration, isExpected: reason === cause, atNs };
   }
 
   #message(isAnswer: boolean): ConfigurationMessage {
-    const fields = configurationMessage(this.#dependencies.roster, this.owner.isCommitted(), isAnswer);
+    const fields = configurationMessage(this.#dependencies.roster, this.#owner.isCommitted(), isAnswer);
     return { ...fields, type: 'MemberConfiguration' };
   }
 }

@@ -70,9 +70,11 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
     new Ledger('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
   );
   const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
-  inbox.owners = { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') };
-  inbox.onOtherConfiguration = (memberId) => types.push(`another configuration: ${memberId}`);
-  inbox.poll();
+  inbox.poll({
+    owners: { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') },
+    onOtherConfiguration: (memberId) => types.push(`another configuration: ${memberId}`),
+    knownTermId: () => Number.POSITIVE_INFINITY,
+  });
   if (inbox.hasReferencePeer && types.some((type) => type.startsWith('backups'))) {
     errors.push('a backup counts as a member of the reference');
   }

@@ -70,14 +70,23 @@ export interface Origin {
   readonly memberId: number | undefined;
   /** The wall clock of the sender. The reference does not tell it. */
   readonly wallMs: number | undefined;
-  /** Whether the sender has a history id. The gate has compared it then. */
+  /** Whether the sender has a history id. If so, the gate has compared it with that of this member. */
   readonly hasHistory: boolean;
 }
 
 /** A message whose owner is left out is dropped. */
-export type Owners = {
+type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
+
+/** Receives the messages of one poll. The starting member and the active member each have their own handlers. */
+export interface InboxHandlers {
+  readonly owners: Owners;
+  /** Called in place of the owner if the sender has another configuration. */
+  readonly onOtherConfiguration: (memberId: number) => void;
+  /** See `ReplicaGate.admits`. */
+  readonly knownTermId: () => number;
+}
 
 type ClusterMessages = typeof CLUSTER_SCHEMA.messages;
 type MessageName = OwnedMessages[keyof OwnedMessages]['type'];
@@ -145,15 +154,13 @@ function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
 export class MemberInbox {
   /** Whether a member of the reference implementation was heard. */
   hasReferencePeer = false;
-  /** Those of the start, and then those of the active member. */
-  owners: Owners = {};
-  /** Called in place of the owner if the sender has another configuration. */
-  onOtherConfiguration: ((memberId: number) => void) | undefined;
   readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
-  /** From the trailer of the current message. */
+  /** The argument of the current `poll`. */
+  #handlers!: InboxHandlers;
+  /** These two come from the trailer of the current message. */
   #wallMs: number | undefined;
   #hasHistory = false;
 
@@ -209,17 +216,19 @@ export class MemberInbox {
   }
 
   /** @returns the number of fragments read. */
-  poll(): number {
+  poll(handlers: InboxHandlers): number {
+    this.#handlers = handlers;
     return this.#reader.poll(this.#subscription, FRAGMENT_LIMIT);
   }
 
   readonly #deliver: Deliver = (header, owner, message, memberId) => {
+    const { owners, onOtherConfiguration, knownTermId } = this.#handlers;
     const wallMs = this.#wallMs;
     if (this.#gate.hasOtherConfiguration && owner !== 'configurations' && owner !== 'backups') {
-      this.onOtherConfiguration?.(memberId ?? -1);
+      onOtherConfiguration(memberId ?? -1);
       return;
     }
-    if (!this.replicas.admits(message, memberId, wallMs !== undefined, header.context as Image)) {
+    if (!this.replicas.admits(message, memberId, wallMs !== undefined, header.context as Image, knownTermId)) {
       return;
     }
     if (owner !== 'backups') {
@@ -232,6 +241,6 @@ export class MemberInbox {
       Object.assign(message, { isFromReference: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
-    this.owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
+    owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
   };
 }

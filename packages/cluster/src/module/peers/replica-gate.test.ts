@@ -8,7 +8,9 @@ const members = ['voter', 'voter', 'learner', 'standby'].map((role, id) => ({ id
 const image = { identity: 'replica:backup', sourceIdentity: 'b:1' } as unknown as Image;
 const newGate = () => new ReplicaGate({ roster: { configuration: { members } } as never, onError: () => undefined });
 const admitted = (senderId: number | undefined, hasTrailer = true) =>
-  Object.keys(CLUSTER_SCHEMA.messages).filter((type) => newGate().admits({ type }, senderId, hasTrailer, image));
+  Object.keys(CLUSTER_SCHEMA.messages).filter((type) =>
+    newGate().admits({ type }, senderId, hasTrailer, image, () => 0),
+  );
 
 it('a replica speaks for no member that votes, and not as a member of the reference', () => {
   const ofBackups = ['BackupQuery', 'ChallengeResponse', 'HeartbeatRequest'];
@@ -22,8 +24,7 @@ it('a standby with such a key neither votes, leads, ends the cluster, offers a s
   const harmful = /Vote|Leadership|CommitPosition|TerminationPosition|StopCatchup|StandbySnapshot|^ReadPosition$/;
   expect(admitted(STANDBY).filter((type) => harmful.test(type))).toEqual([]);
   const gate = newGate();
-  gate.knownTermId = () => 5;
   const canvass = (logLeadershipTermId: number) =>
-    gate.admits({ type: 'CanvassPosition', logLeadershipTermId }, STANDBY, true, image);
+    gate.admits({ type: 'CanvassPosition', logLeadershipTermId }, STANDBY, true, image, () => 5);
   expect([canvass(5), canvass(6), gate.has(STANDBY)]).toEqual([true, false, true]);
 });

@@ -14,7 +14,7 @@ interface Message {
   readonly leadershipTermId?: number;
 }
 
-/** These name no member. Their owners change nothing for a replica, and answer only its key. */
+/** Any replica may send these. They change nothing, and only the holder of the replica's key can read the answer. */
 const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',
@@ -39,11 +39,6 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
 ]);
 
 export class ReplicaGate {
-  /**
-   * The latest term that this member knows. A standby learns its terms from the voters, so it can't tell them of a
-   * later one.
-   */
-  knownTermId: () => number = () => Number.POSITIVE_INFINITY;
   readonly #dependencies: Pick<GateDependencies, 'roster' | 'onError'>;
   /** The standbys whose last message came with the key of a replica. */
   readonly #replicaIds = new Set<number>();
@@ -58,8 +53,18 @@ export class ReplicaGate {
     return this.#replicaIds.has(memberId);
   }
 
-  /** @param senderId undefined if the message does not name its sender. */
-  admits(message: Message, senderId: number | undefined, hasTrailer: boolean, image: Image): boolean {
+  /**
+   * @param senderId undefined if the message does not name its sender.
+   * @param knownTermId returns the latest term that this member knows. A standby learns its terms from the voters, so
+   * its message is dropped if it names a later term.
+   */
+  admits(
+    message: Message,
+    senderId: number | undefined,
+    hasTrailer: boolean,
+    image: Image,
+    knownTermId: () => number,
+  ): boolean {
     if (!image.identity.startsWith('replica:')) {
       if (senderId !== undefined) {
         this.#replicaIds.delete(senderId);
@@ -68,7 +73,7 @@ export class ReplicaGate {
     }
     const { type, logLeadershipTermId = -1, leadershipTermId = -1 } = message;
     if (OPEN_MESSAGES.has(type)) {
-      // Without a trailer, it would count as a member of the reference, beside which the members can't change.
+      // Without a trailer, the sender would count as a Java member, and that would block all changes of the members.
       return hasTrailer || type !== 'MemberConfiguration';
     }
     const sender = this.#dependencies.roster.configuration.members.find(({ id }) => id === senderId);
@@ -77,7 +82,7 @@ export class ReplicaGate {
       return false;
     }
     this.#replicaIds.add(sender.id);
-    return Math.max(logLeadershipTermId, leadershipTermId) <= this.knownTermId();
+    return Math.max(logLeadershipTermId, leadershipTermId) <= knownTermId();
   }
 
   #report(type: string, senderId: number | undefined, image: Image): void {

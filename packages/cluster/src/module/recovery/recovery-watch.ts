@@ -26,9 +26,12 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from './disk-survey.ts';
-import { canRepair, joinHistory, purgeRetired, REPAIR_SUBJECT, requestInstall } from './install-snapshot.ts';
+import { purgeRetired } from './install-snapshot.ts';
+import { joinHistory } from './join-history.ts';
 import { otherArchives } from './repair-files.ts';
+import { canRepair, requestInstall } from './repair-member.ts';
 import { answerRewriteRequests } from './rewrite-files.ts';
+import { REPAIR_SUBJECT } from './start-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;

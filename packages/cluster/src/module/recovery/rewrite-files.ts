@@ -12,7 +12,7 @@ import type { CopiedFiles } from '../../recordings/copy-files.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { checkLog, checkSnapshots } from './inspect-disk.ts';
-import type { Disk } from './install-snapshot.ts';
+import type { Disk } from './start-dependencies.ts';
 
 function lengthIn(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;

@@ -3,7 +3,7 @@
  * Starts a member. docs/ARCHITECTURE.md walks through it.
  *
  *     gather ─▶ decide ─▶ load the snapshots ─▶ wait for the services
- *        ▲         │ it lacks something
+ *        ▲         │ data is missing
  *        └─ install the snapshots of another member
  */
 
@@ -46,25 +46,20 @@ import type { LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
 import { loadModuleSnapshot } from '../log/module-snapshot.ts';
 import { HangWatch, ServiceProgress, ServiceWatch } from '../log/service-watch.ts';
-import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
+import { ExchangeState } from '../peers/configuration-exchange.ts';
 import { MemberInbox } from '../peers/member-inbox.ts';
 import { MemberLinks } from '../peers/member-links.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { type InspectedDisk, inspectDisk, originOf } from './inspect-disk.ts';
-import {
-  canRepair,
-  checkHasSource,
-  createLog,
-  type Disk,
-  Installer,
-  noSourceError,
-  type Peers,
-  REPAIR_SUBJECT,
-} from './install-snapshot.ts';
+import { createLog } from './install-snapshot.ts';
+import { findHistory } from './join-history.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { FileRepair } from './repair-files.ts';
+import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
 import { snapshotsInTheWay } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
+import { type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
+import { StartingMember } from './starting-member.ts';
 
 /** A disk that damages each new copy must not be filled with them. */
 const MAX_INSTALL_COUNT = 3;
@@ -79,7 +74,7 @@ export interface StartedMember extends Peers {
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
   readonly serviceWatch: ServiceWatch;
-  /** An extension has neither of these two. */
+  /** A member that runs an extension has neither `hangWatch` nor `serviceProgress`. */
   readonly hangWatch?: HangWatch;
   readonly serviceProgress?: ServiceProgress;
   /** Whether the services are of this implementation. */
@@ -119,10 +114,11 @@ export function* startMember(
     inbox: new MemberInbox(consensusSubscription, disk, assembly),
     links,
     survey: new DiskSurvey(disk, links),
-    configurations: new ConfigurationExchange(disk, links),
+    exchangeState: new ExchangeState(platform.clock.nanoTime()),
   };
-  const installer = new Installer(disk, peers);
-  yield* recoverDisk(disk, installer);
+  const member = new StartingMember(disk, peers);
+  yield* recoverDisk(disk, member);
+  member.close();
   const { recording, startPosition } = yield* polling(archive, openLog(disk, syncLevel !== undefined));
   invalidateLostSnapshots(dependencies, recording.position);
   yield* polling(archive, fetchStandbySnapshots(dependencies, archive, true));
@@ -135,7 +131,7 @@ export function* startMember(
     ...plan.recovered,
     configuration: roster.configuration,
     quorumPosition: memberFiles.record.commitPosition,
-    hasAwaitedMembers: installer.hasAwaitedMembers,
+    hasAwaitedMembers: member.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
   };
   const started = { archive, syncLevel, recording, recovered, ...peers };
@@ -177,20 +173,20 @@ export function* startMember(
 }
 
 /** Ends when the member has a verified log and snapshots. @throws AeronError if nothing can repair its damage. */
-function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
+function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
     yield* polling(archive, stopRecordings(disk));
-    const info = yield* inspectAndCompleteFiles(disk, installer);
+    const info = yield* inspectAndCompleteFiles(disk, member);
     const verdict = judgeDisk(info);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.roster.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
-        yield* polling(installer, installer.listen()); // it may learn of other voters, which can repair it
+        yield* polling(member, member.listen()); // it may learn of other voters, which can repair it
       }
       checkHasSource(disk, repairCause);
     }
-    // A member that has copied nothing is empty for good reason: the others have no snapshots.
+    // A member that is still empty after one repair does not try again, because the others have no snapshots.
     const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (repairCause !== undefined && mayInstall) {
       if (repairCause.kind !== 'EMPTY') {
@@ -203,22 +199,25 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
       const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
       const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: info.log?.stopPosition ?? 0 } : undefined;
-      if (yield* polling(installer, installer.install(repairCause, logEnd, info))) {
+      if (yield* polling(member, repairMember(disk, member, repairCause, logEnd, info))) {
         continue;
       }
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
       throw noSourceError(disk, repairCause, '');
     }
     acceptDisk(disk, info, verdict);
-    if (yield* polling(installer, installer.findHistory())) {
-      yield* polling(installer, mendFiles(disk, info));
+    if (yield* polling(member, findHistory(disk, member))) {
+      yield* polling(member, repairFiles(disk, info));
       return;
     }
   }
 }
 
-/** Takes what the other members or the log have. The services start without the rest, and go on asking for it. */
-function* mendFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: InspectedDisk): Task<void> {
+/**
+ * Repairs damaged files of the services from the other members, or arranges that the log rewrites them. The services
+ * start even if some damage remains, and go on asking for those parts.
+ */
+function* repairFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: InspectedDisk): Task<void> {
   const reason = lackingFiles === undefined ? yield* findFileDamage(disk, lists) : undefined;
   if (reason === undefined || log === undefined) {
     return;
@@ -259,8 +258,11 @@ function* findFileDamage(
   return reason;
 }
 
-/** A member that lacks only files keeps its snapshots and its log, so it forgets nothing, and needs no quorum. */
-function* inspectAndCompleteFiles(disk: Disk, installer: Installer): Task<InspectedDisk> {
+/**
+ * Inspects the disk, and copies missing files of the services. That repair needs no quorum, because the member keeps
+ * its snapshots and its log, and so forgets nothing that it has acknowledged.
+ */
+function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<InspectedDisk> {
   const { archive, memberFiles, onError, readiness, roster } = disk;
   const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
   const info = yield* inspect();
@@ -270,7 +272,7 @@ function* inspectAndCompleteFiles(disk: Disk, installer: Installer): Task<Inspec
   }
   onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));
   readiness.report(REPAIR_SUBJECT, `it is being repaired: ${lackingFiles.reason}`);
-  const isComplete = yield* polling(installer, new FileRepair(disk, intactFiles).complete(lackingFiles.lists));
+  const isComplete = yield* polling(member, new FileRepair(disk, intactFiles).complete(lackingFiles.lists));
   return isComplete ? yield* inspect() : info;
 }
 
@@ -318,7 +320,7 @@ function* openLog(
   return { recording: new LogRecording(archive, recordingId, format, position), startPosition };
 }
 
-/** A recording has one format for good, so a changed setting has no effect. */
+/** The format of a recording never changes, so the operator is told that a changed setting has no effect. */
 function explainOtherFormat({ config, notice }: ModuleDependencies, { termBufferLength, mtuLength }: LogFormat): void {
   const uri = ChannelUri.parse(config.logChannel);
   for (const [key, recorded] of Object.entries({ 'term-length': termBufferLength, mtu: mtuLength })) {
@@ -332,7 +334,7 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
   }
 }
 
-/** Invalidates snapshots beyond the end of the log, which may continue with other entries than they hold. */
+/** Invalidates snapshots beyond the end of the log, because the log may continue with entries that they don't have. */
 function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
   const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);
   for (const entry of lost) {
@@ -345,7 +347,7 @@ function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, s
   }
 }
 
-/** The machine has lost power before the log of these terms was on the disk. */
+/** Removes the stored terms whose log was not on the disk yet when the machine lost power. */
 function removeLostTerms({ recordingLog }: ModuleDependencies, { terms, appendPosition }: RecoveredState): void {
   const known = terms.at(-1);
   const stored = recordingLog.terms.at(-1);
@@ -354,7 +356,7 @@ function removeLostTerms({ recordingLog }: ModuleDependencies, { terms, appendPo
   }
 }
 
-/** Tells the services what to load. It exists until they have done so. */
+/** Adds the counter that tells the services which snapshots to load. It exists until they have loaded them. */
 function* addRecoveryCounter(dependencies: ModuleDependencies, plan: RecoveryPlan): Task<Counter> {
   const { aeron, config } = dependencies;
   const { snapshots, recovered } = plan;

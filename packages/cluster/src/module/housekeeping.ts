@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The work that a member does only every few milliseconds: timeouts, requests of operators, and status reports. */
+
+import { AgentTerminationError, NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../consensus/consensus-rules.ts';
+import type { EffectActions, EffectTargets } from './effect-actions.ts';
+import type { LogDependencies } from './log/log-dependencies.ts';
+import type { LogWatch } from './log/log-watch.ts';
+import { SnapshotProgress } from './log/module-snapshot.ts';
+import { FileRetention } from './operating/file-retention.ts';
+import type { MemberChanges } from './operating/member-changes.ts';
+import type { StorageReserve } from './operating/storage-reserve.ts';
+import { SnapshotSchedule } from './operating/take-snapshot.ts';
+import type { ConfigurationExchange } from './peers/configuration-exchange.ts';
+import type { TimeKeeper } from './peers/time-keeper.ts';
+import type { StartedMember } from './recovery/start-member.ts';
+import type { BackupRequests } from './sessions/backup-requests.ts';
+
+interface HousekeepingDependencies extends EffectTargets {
+  readonly view: ConsensusView;
+  readonly started: StartedMember;
+  readonly timeKeeper: TimeKeeper;
+  readonly changes: MemberChanges;
+  readonly configurations: ConfigurationExchange;
+  readonly backups: BackupRequests;
+  readonly watch: LogWatch;
+  readonly reserve: StorageReserve;
+  readonly actions: EffectActions;
+}
+
+export class Housekeeping {
+  /** Whether a client has sent something since the last report to the rules. */
+  hasHeardClient = false;
+  readonly #dependencies: LogDependencies;
+  readonly #parts: HousekeepingDependencies;
+  readonly #snapshotSchedule: SnapshotSchedule;
+  readonly #snapshotProgress: SnapshotProgress;
+  readonly #fileRetention: FileRetention;
+
+  constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
+    this.#dependencies = dependencies;
+    this.#parts = parts;
+    this.#fileRetention = new FileRetention(dependencies, () => parts.toggle.tryRequest('SNAPSHOT'));
+    this.#snapshotProgress = new SnapshotProgress(dependencies);
+    this.#snapshotSchedule = new SnapshotSchedule(dependencies, parts.view, () => parts.toggle.tryRequest('SNAPSHOT'));
+  }
+
+  poll(nowNs: number): void {
+    const parts = this.#parts;
+    if (this.#dependencies.archive.state !== 'CONNECTED') {
+      throw new AgentTerminationError('the archive of this member is gone');
+    }
+    parts.links.poll(nowNs);
+    parts.timeKeeper.poll();
+    parts.divergence.poll(nowNs);
+    this.#snapshotSchedule.poll(nowNs);
+    parts.changes.poll(nowNs);
+    parts.configurations.poll(nowNs);
+    parts.maintenance.poll(nowNs);
+    if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
+      this.#fileRetention.poll(nowNs, parts.reserve);
+    }
+    parts.backups.poll(nowNs);
+    parts.state.onCommit(parts.view.commitPosition);
+    this.#checkServicesAndLog(nowNs);
+    this.#pollOperators();
+    this.#pollClients(nowNs);
+    this.#dependencies.extension?.slowWork(nowNs);
+    this.#reportStatus(nowNs);
+  }
+
+  #checkServicesAndLog(nowNs: number): void {
+    const { started, view, watch } = this.#parts;
+    if (!['TERMINATING', 'CLOSED'].includes(view.moduleState)) {
+      started.serviceWatch.check();
+      started.hangWatch?.check(nowNs);
+    }
+    const { publication } = this.#dependencies.streams;
+    // A single voter has nobody to transfer leadership to.
+    if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
+      started.serviceProgress?.check(nowNs, publication, view.commitPosition);
+    }
+    const failure = watch.failure(nowNs, view);
+    if (failure !== undefined) {
+      this.#dependencies.submit(failure);
+    }
+  }
+
+  #pollOperators(): void {
+    const { actions, nodeControl, toggle, view } = this.#parts;
+    if (view.moduleState === 'ACTIVE') {
+      nodeControl.poll();
+    }
+    const action = toggle.requested;
+    // A new leader may still be storing a snapshot of the previous term. Another one now would make the log wait.
+    if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
+      this.#dependencies.submit({ type: 'control', action });
+    }
+  }
+
+  #pollClients(nowNs: number): void {
+    const { clients, maintenance, reserve, state, view } = this.#parts;
+    reserve.poll(nowNs);
+    maintenance.isDiskLow = reserve.isNear;
+    if (reserve.isClosed) {
+      state.sessions.refresh(nowNs / NS_PER_MS, false); // the ingress is not read, so no session may time out
+    }
+    if (view.isAppending) {
+      clients.pollSessions(nowNs);
+    }
+    clients.reviewCallers(nowNs);
+    clients.replyPort?.poll(nowNs);
+    const { readers } = clients;
+    if (readers.isServing || readers.isBusy) {
+      readers.poll(nowNs);
+    }
+  }
+
+  #reportStatus(nowNs: number): void {
+    const { reserve, state, status, view, watch } = this.#parts;
+    const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
+    const facts = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
+    this.#dependencies.submit(watch.status(nowNs, facts));
+    this.hasHeardClient = false;
+    status.showStates();
+    status.showPauses(nowNs, watch);
+    status.showProblem();
+    status.showSessionCount(state.sessions.size, state.sessions.relayedCount);
+  }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the facts kept here.
+ *
+ * A member with an empty directory may have belonged to a cluster that still runs, and must not bootstrap a second one.
+ * So it first listens for such a cluster, and withholds its disk id meanwhile. See ADR 181.
+ */
+
+import type { DiskQuery } from '../../consensus/messages.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { awaitsHistory, mayFound, type StartFacts } from '../../consensus/plan-start.ts';
+import { randomId } from '../../files/member-record.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+
+/** A longer pause between two polls does not count as listening, because the media driver may have stood still too. */
+const LONGEST_POLL_GAP_NS = 200_000_000;
+/** A member that has chosen a history id answers again within this many election timeouts, unless it has ended. */
+const CHOOSING_PATIENCE = 10;
+
+export class ClusterBootstrap {
+  readonly #dependencies: ModuleDependencies;
+  /** How much longer the member listens for a cluster that it may have belonged to. */
+  #listenNs: number;
+  #polledNs: number;
+  /** When each of the other voters last asked what is on this member's disk. */
+  readonly #askedNsById = new Map<number, number>();
+
+  constructor(dependencies: ModuleDependencies) {
+    this.#dependencies = dependencies;
+    this.#listenNs = dependencies.config.foundingDelayNs;
+    this.#polledNs = dependencies.platform.clock.nanoTime();
+  }
+
+  /** Whether the member has listened long enough to hear each cluster that lists its address. */
+  get hasListened(): boolean {
+    return this.#listenNs <= 0;
+  }
+
+  /** Call it each time that the member has read its inbox. */
+  onInboxRead(nowNs: number): void {
+    this.#listenNs -= Math.min(nowNs - this.#polledNs, LONGEST_POLL_GAP_NS);
+    this.#polledNs = nowNs;
+  }
+
+  onDiskQuery({ memberId }: DiskQuery): void {
+    if (this.#dependencies.roster.voters.otherIds.includes(memberId)) {
+      this.#askedNsById.set(memberId, this.#polledNs);
+    }
+  }
+
+  /**
+   * A member that still listens does not answer, because the others would use its disk id to bootstrap a cluster that
+   * includes it. They repeat their query. A restored member does answer, but without its disk id, so that a member with
+   * a higher member id leaves the bootstrap to it.
+   *
+   * @returns the disk id for the answer to a `DiskQuery`: 0 to withhold it, and undefined to send no answer.
+   */
+  diskIdForAnswer(): number | undefined {
+    const { memberFiles, roster } = this.#dependencies;
+    const { record } = memberFiles;
+    // The only voter stays silent too, because a learner would conclude from its answer that there is nothing to copy.
+    const isListening = !this.hasListened && (record.historyId === undefined || roster.voters.otherIds.length === 0);
+    if (isListening) {
+      return awaitsHistory(record) ? 0 : undefined;
+    }
+    return mayFound(record) ? record.diskId : 0;
+  }
+
+  /** The facts by which `planStart` decides whether this member bootstraps a cluster, and with which history id. */
+  facts(): Pick<StartFacts, 'askingIds' | 'randomId' | 'hasListened'> {
+    const { config, memberFiles, platform } = this.#dependencies;
+    const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
+    return {
+      askingIds: [...this.#askedNsById].flatMap(([id, askedNs]) => (askedNs >= recentNs ? [id] : [])),
+      randomId: awaitsHistory(memberFiles.record) ? randomId(platform.host) : NO_HISTORY,
+      hasListened: this.hasListened,
+    };
+  }
+}

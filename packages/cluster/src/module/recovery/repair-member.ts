@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Repairs a member whose disk is empty, damaged or outdated. All causes have the same remedy. See ADR 182.
+ *
+ * The member asks the others until `planRejoin` finds a set of snapshots, which `install-snapshot.ts` then copies. A
+ * new member takes the same way. If the cluster has no snapshots yet, it copies nothing.
+ */
+
+import { isOutOfSpace } from '@aeron/archive/internal';
+import { AeronError, type AgentTerminationError, ConfigurationError, type Task } from '@aeron/core/internal';
+import { NULL_VALUE } from '../../consensus/messages.ts';
+import { NO_LOG_REASON, type RepairCause } from '../../consensus/plan-recovery.ts';
+import { mayDiscardEarly, planRejoin } from '../../consensus/plan-rejoin.ts';
+import type { LogEnd } from '../../consensus/quorum.ts';
+import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
+import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
+import { restartRequest } from '../../protocol/restart-request.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { consensusSettings } from '../log/consensus-settings.ts';
+import type { LogFormat } from '../log/log-channels.ts';
+import { ofHistory } from './disk-survey.ts';
+import type { InspectedDisk } from './inspect-disk.ts';
+import { installSnapshot } from './install-snapshot.ts';
+import { RepairRoom } from './make-room.ts';
+import { FileRepair } from './repair-files.ts';
+import type { Disk } from './start-dependencies.ts';
+import type { StartingMember } from './starting-member.ts';
+
+const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
+
+export function canRepair({ config, roster }: ModuleDependencies): boolean {
+  return config.rejoinEnabled && roster.voters.otherIds.length > 0;
+}
+
+/**
+ * Requests a repair at the next start, because a running service can't load a snapshot.
+ *
+ * @returns the error that restarts the member. The caller throws it.
+ */
+export function requestInstall(dependencies: ModuleDependencies, repairCause: RepairCause): AgentTerminationError {
+  try {
+    if (canRepair(dependencies)) {
+      dependencies.memberFiles.change({ repairCause });
+    }
+  } catch (error) {
+    // The record may hold an earlier change that does not fit on the full disk. The restart drops that change.
+    if (!isOutOfSpace(error)) {
+      throw error;
+    }
+  }
+  return restartRequest(repairCause.reason);
+}
+
+/**
+ * @param logEnd a log position at or beyond all that the member has acknowledged. Undefined if that is unknown.
+ * @returns false if no repair is possible, and the member uses its outdated disk after all. With any other cause than
+ * an outdated disk, the task waits until it can repair the member.
+ */
+export function* repairMember(
+  disk: Disk,
+  member: StartingMember,
+  repairCause: RepairCause,
+  logEnd: LogEnd | undefined,
+  { intactFiles, lackingFiles }: InspectedDisk,
+): Task<boolean> {
+  const { memberFiles } = disk;
+  const files = new FileRepair(disk, intactFiles);
+  const room = new RepairRoom(disk);
+  const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
+  const nextSurvey = member.beginSurveys({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
+  for (;;) {
+    checkDirectory(disk, repairCause);
+    const survey = yield* nextSurvey();
+    checkHasSource(disk, repairCause);
+    // If all members wait for repairs, none offers snapshots. But their archives still serve the files of services.
+    const isMissingOnlyFiles =
+      lackingFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
+    if (
+      isMissingOnlyFiles &&
+      survey.waitedMs > 0 &&
+      survey.disks.length > 0 &&
+      (yield* files.complete(lackingFiles.lists, survey.disks[0]?.memberId))
+    ) {
+      return true;
+    }
+    const settings = consensusSettings(disk, ANY_FORMAT, () => 0);
+    const { historyId } = member.decide(survey, repairCause.kind) ?? {};
+    const disks = ofHistory(survey.disks, historyId);
+    // A member that still bootstraps the cluster has data, but does not offer it yet. So the repair waits for it.
+    if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
+      const plan = planRejoin(settings, { ...survey, disks }, own);
+      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...survey, disks }, own, plan);
+      if (plan && (yield* installSnapshot(disk, { repairCause, plan, disks, historyId, files, room, mayDiscard }))) {
+        return true;
+      }
+    }
+    // The member gives up only after an election timeout, because its streams may not be connected in the first survey.
+    if (repairCause.kind === 'OUTDATED' && !room.hasDiscarded && survey.waitedMs >= settings.electionTimeoutMs) {
+      return false;
+    }
+  }
+}
+
+/** Ends the member if the directory of its archive is gone. Only a restart of the archive creates it again. */
+function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void {
+  const path = config.storageDirectoryName;
+  if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
+    const text = `the directory of the archive is gone; the next start repairs the member: path=${path}`;
+    throw new AeronError('FILE_ACCESS', text, { category: 'FATAL' });
+  }
+}
+
+/** Refuses to start the only voter without its data, if the cluster has had other members. Nobody can repair it. */
+export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
+  const { roster } = dependencies;
+  const { kind } = cause;
+  if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
+    throw noSourceError(dependencies, cause, ` voterIds=${roster.voters.ids}`);
+  }
+}
+
+export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, facts: string): ConfigurationError {
+  const { isForeign, reason } = cause;
+  const code = reason === NO_LOG_REASON ? 'NO_LOG' : 'NO_SOURCE';
+  return isFileDamage(reason)
+    ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
+    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${facts}`), config.clusterDirectoryName);
+}

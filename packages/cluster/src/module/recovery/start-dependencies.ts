@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the parts that start or repair a member have in common. */
+
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { ExchangeState } from '../peers/configuration-exchange.ts';
+import type { MemberInbox } from '../peers/member-inbox.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
+import type { DiskSurvey } from './disk-survey.ts';
+
+/** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
+export const REPAIR_SUBJECT = 'repair';
+
+export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+/** The parts through which a member talks to the other members. They last from its start to its end. */
+export interface Peers {
+  readonly inbox: MemberInbox;
+  readonly links: MemberLinks;
+  readonly survey: DiskSurvey;
+  readonly exchangeState: ExchangeState;
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A member that has not started yet. It talks to the other members, but neither votes nor follows a leader.
+ *
+ * It asks them what is on their disks, answers the same question, and lets `planStart` decide how to go on.
+ * `join-history.ts` and `repair-member.ts` carry out that decision.
+ */
+
+import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { DISK_OK } from '../../consensus/disk-levels.ts';
+import { type DiskQuery, type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
+import type { RepairCause } from '../../consensus/plan-recovery.ts';
+import { NO_HISTORY, type Survey } from '../../consensus/plan-rejoin.ts';
+import {
+  awaitsHistory,
+  planStart,
+  type StartFacts,
+  type StartPlan,
+  type StartRow,
+} from '../../consensus/plan-start.ts';
+import { refusalError } from '../../consensus/refusals.ts';
+import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
+import type { InboxHandlers } from '../peers/member-inbox.ts';
+import { ClusterBootstrap } from './bootstrap-cluster.ts';
+import type { Disk, Peers } from './start-dependencies.ts';
+import { WaitReporter } from './wait-reporter.ts';
+
+/** The voters that run have answered after this many election timeouts. */
+const PATIENCE = 2;
+
+type Decision = Extract<StartPlan, { readonly historyId: number }>;
+
+/** What the member tells the others about itself, besides what its record says. */
+type OwnReport = Partial<Pick<DiskReport, 'isFounding' | 'hasLostData'>>;
+
+/** Returns a task that asks the other voters what is on their disks. */
+type NextSurvey = () => Task<Survey<DiskReport>>;
+
+export class StartingMember {
+  /** Whether a voter has left the last survey unanswered. */
+  hasAwaitedMembers = false;
+  readonly #disk: Disk;
+  readonly #peers: Peers;
+  readonly #configurations: ConfigurationExchange;
+  readonly #bootstrap: ClusterBootstrap;
+  readonly #waitReporter: WaitReporter;
+  #ownReport: OwnReport = {};
+  /** The latest term in which a leader was heard. */
+  #leadershipTermId = NULL_VALUE;
+  /** The row of `planStart` that made the last decision. */
+  #row: StartRow | undefined;
+
+  constructor(disk: Disk, peers: Peers) {
+    const { roster } = disk;
+    this.#disk = disk;
+    this.#peers = peers;
+    this.#configurations = new ConfigurationExchange(disk, peers.links, peers.exchangeState, {
+      adopt: (configuration) => roster.store(configuration),
+      isCommitted: () => false,
+      lostIds: () => roster.others.map(({ id }) => id),
+    });
+    this.#bootstrap = new ClusterBootstrap(disk);
+    this.#waitReporter = new WaitReporter(disk);
+  }
+
+  /** Call it between the steps of each task that waits for other members. */
+  poll(): void {
+    const { archive, platform } = this.#disk;
+    archive.poll();
+    if (archive.state !== 'CONNECTED') {
+      throw new AeronError('CLUSTER', 'the archive of this member is gone');
+    }
+    this.#peers.links.poll(platform.clock.nanoTime());
+    this.#peers.inbox.poll(this.#handlers);
+    this.#storeStranger();
+    const nowNs = platform.clock.nanoTime();
+    this.#configurations.poll(nowNs);
+    this.#bootstrap.onInboxRead(nowNs);
+  }
+
+  /** Call it before the active member takes over. */
+  close(): void {
+    this.#configurations.close();
+  }
+
+  /** Ends when the member has heard each cluster that lists its address. A member that must end never gets further. */
+  *listen(): Task<void> {
+    const { exchangeState } = this.#peers;
+    yield* until('LISTEN', () => (this.#bootstrap.hasListened && exchangeState.ending === undefined) || undefined);
+  }
+
+  /**
+   * Begins a series of surveys, at most one in each election timeout. If it lasts long, the operator is told why.
+   *
+   * @param ownReport goes into this member's answers to the surveys of the others from now on.
+   */
+  beginSurveys(ownReport: OwnReport, repairCause: RepairCause | undefined): NextSurvey {
+    const { config, counters, memberFiles, platform, roster } = this.#disk;
+    const { inbox, survey } = this.#peers;
+    this.#ownReport = ownReport;
+    const startNs = platform.clock.nanoTime();
+    let askedNs = Number.NEGATIVE_INFINITY;
+    let disks: readonly DiskReport[] = [];
+    return function* (this: StartingMember) {
+      // A restored member withholds its disk id while it listens. It may decide only on answers from after that time.
+      if (awaitsHistory(memberFiles.record) || roster.voters.otherIds.length === 0) {
+        yield* this.listen();
+      }
+      // If the member waits for disk space, `RepairRoom` has reported that already.
+      const waitsForSpace = counters.diskLevel.get() !== DISK_OK && disks.length > 0;
+      if (askedNs - startNs >= PATIENCE * config.electionTimeoutNs && !waitsForSpace) {
+        this.#waitReporter.report(repairCause, disks, this.#row);
+      }
+      yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
+      askedNs = platform.clock.nanoTime();
+      disks = yield* survey.ask();
+      if (memberFiles.record.historyId === undefined && disks.every(({ historyId }) => historyId === NO_HISTORY)) {
+        yield* this.listen();
+      }
+      this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
+      const hasReferenceMember = inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
+      const waitedMs = (askedNs - startNs) / NS_PER_MS;
+      return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
+    }.bind(this);
+  }
+
+  /**
+   * @param missing what is missing on the disk; undefined if the member keeps its disk.
+   * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
+   */
+  decide(survey: Survey<DiskReport>, missing: StartFacts['lack']): Decision | undefined {
+    const { config, memberFiles, roster } = this.#disk;
+    const plan = planStart({
+      ...memberFiles.record,
+      ...survey,
+      ...this.#bootstrap.facts(),
+      memberId: roster.memberId,
+      configuration: roster.configuration,
+      lack: missing,
+      isRejoinEnabled: config.rejoinEnabled,
+      hasWaited: survey.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
+    });
+    this.#row = plan.row;
+    if (plan.action === 'refuse') {
+      throw refusalError(plan, config.clusterDirectoryName);
+    }
+    return plan.action === 'wait' ? undefined : plan;
+  }
+
+  readonly #handlers: InboxHandlers = {
+    owners: {
+      configurations: (message, origin) => this.#configurations.onMessage(message, origin),
+      rules: (message) => {
+        if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
+          this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
+        }
+        this.#peers.survey.onMessage(message);
+      },
+      survey: (message) => {
+        if (message.type === 'DiskQuery') {
+          this.#answer(message);
+        } else {
+          this.#peers.survey.onMessage(message);
+        }
+      },
+    },
+    onOtherConfiguration: (memberId) => this.#configurations.sendTo(memberId),
+    knownTermId: () => Number.POSITIVE_INFINITY,
+  };
+
+  #answer(query: DiskQuery): void {
+    this.#bootstrap.onDiskQuery(query);
+    const diskId = this.#bootstrap.diskIdForAnswer();
+    if (diskId !== undefined) {
+      const hasLostData = this.#ownReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
+      this.#peers.survey.answer(query, { ...this.#ownReport, diskId, hasLostData });
+    }
+  }
+
+  /**
+   * Records that a member of another cluster has called this one. The refusal to start must outlast the process,
+   * because a supervisor restarts the member again and again, and at one start the other cluster may be silent.
+   */
+  #storeStranger(): void {
+    const { memberFiles } = this.#disk;
+    const { stranger } = this.#peers.inbox;
+    const { record } = memberFiles;
+    if (stranger !== undefined && record.historyId === undefined && record.stranger === undefined) {
+      memberFiles.change({ stranger });
+    }
+  }
+}
