@@ -22,7 +22,7 @@ import { LogPublisher } from './base/log-publisher.ts';
 import { RuleEvents } from './base/member-events.ts';
 import type { ModuleDependencies } from './base/module-dependencies.ts';
 import type { ServiceAcks } from './base/service-acks.ts';
-import type { ServiceLink } from './base/service-link.ts';
+import type { ServiceLink, ServiceRouter, ToolRequestHandlers } from './base/service-link.ts';
 import { EffectActions, RuleRunner } from './effect-actions.ts';
 import { Housekeeping } from './housekeeping.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
@@ -32,8 +32,7 @@ import { LogDestinations } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
-import type { MemberProgresses } from './log/service-requests.ts';
-import { LeaderWork } from './log/service-requests.ts';
+import { LeaderWork, type MemberProgresses, serviceRequestHandlers } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
 import { Maintenance } from './operating/maintenance.ts';
@@ -78,6 +77,8 @@ export class ActiveMember {
   readonly #events: RuleEvents;
   readonly #timeKeeper: TimeKeeper;
   readonly #inboxHandlers: InboxHandlers;
+  readonly #serviceRouter: ServiceRouter;
+  readonly #ingressJob: Job;
   readonly #watch: LogWatch;
   readonly #links: MemberLinks;
   readonly #clients: ClientSide;
@@ -91,15 +92,15 @@ export class ActiveMember {
   readonly #pace = new Pace();
   #nextSampleNs = 0;
 
-  /** @param slowJob polls `housekeeping`. The member adds its jobs to the same schedule. */
-  constructor(dependencies: MemberDependencies, started: StartedMember, slowJob: Job) {
+  /**
+   * Builds the parts, each from those before it. The jobs and the rules call back into this class, but only later.
+   *
+   * @param slowJob polls `housekeeping`. The member adds its jobs to the same schedule.
+   */
+  constructor(dependencies: MemberDependencies, started: StartedMember, slowJob: Job, tools: ToolRequestHandlers) {
     const { shared, state, serviceLink, authenticator, authorisationService } = dependencies;
     const { aeron, config, platform, counters, extension } = shared;
     const { links, inbox, recovered } = started;
-    const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
-    const settings = consensusSettings(shared, started.recording.format, random);
-    const view = createConsensusRules(settings, recovered);
-    this.view = view;
     this.#state = state;
     this.#links = links;
     this.#now = slowJob.schedule.now;
@@ -108,49 +109,69 @@ export class ActiveMember {
       aeron.countersReader,
       counters.commitPosition.id,
     );
+
+    // The consensus rules, the log, and the jobs that drive them.
+    const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
+    const settings = consensusSettings(shared, started.recording.format, random);
+    const view = createConsensusRules(settings, recovered);
+    this.view = view;
     this.schedule = new MemberSchedule(slowJob, () => this.#advance());
     const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => this.#onEffect(effect));
     const log = this.#createLogDependencies(dependencies, started, rules);
     this.#logDependencies = log;
-    const configurations = this.#createConfigurationExchange(started);
+    this.#ingressJob = this.#addInputs(started, rules);
     this.#events = new RuleEvents(log, view);
     this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceJob);
-    const maintenance = new Maintenance(log, view, started);
-    this.maintenance = maintenance;
+
+    // The parts that work with the other members, with operators, and with clients.
     const hasReferencePeer = (): boolean => inbox.hasReferencePeer;
-    const timeKeeper = new TimeKeeper(shared, view, hasReferencePeer);
-    this.#timeKeeper = timeKeeper;
     const toggle = new ControlToggle(counters.controlToggle);
-    this.#toggle = toggle;
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
     const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
+    const configurations = this.#createConfigurationExchange(started);
+    this.#toggle = toggle;
+    this.maintenance = new Maintenance(log, view, started);
+    this.#timeKeeper = new TimeKeeper(shared, view, hasReferencePeer);
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasReferencePeer });
-    const changes = new MemberChanges(sessions, { links, inbox, configurations }, maintenance, dependencies.progresses);
+    const changes = new MemberChanges(
+      sessions,
+      { links, inbox, configurations },
+      this.maintenance,
+      dependencies.progresses,
+    );
+    const clientTargets = { queries: this.#queries, changes, links, serviceLink, ingressJob: this.#ingressJob };
+    const clients = new ClientSide(sessions, clientTargets, trySnapshot);
     this.changes = changes;
-    this.#clients = new ClientSide(sessions, { queries: this.#queries, changes, links, serviceLink }, trySnapshot);
+    this.#clients = clients;
     this.#divergence = this.#createDivergenceGuard(dependencies, hasReferencePeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    shared.roster.onChange(() => updateLogDestinations(log));
     this.#leaderWork = new LeaderWork(sessions);
-    this.#reserve = new StorageReserve(log, { view, admission: this.#clients.admission, trySnapshot });
+    this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
+
+    // What drives those parts: the effects of the rules, periodic work, and the messages of members and services.
     const status = new StatusDisplay(log, view);
     const nodeControl = new NodeControl(shared, started.archive);
-    const clients = this.#clients;
+    const { maintenance } = this;
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
     this.#actions = new EffectActions(log, targets);
-    const polled = {
+    this.housekeeping = new Housekeeping(log, {
+      ...targets,
       view,
       started,
-      timeKeeper,
       changes,
       configurations,
       backups,
+      timeKeeper: this.#timeKeeper,
       watch: this.#watch,
       reserve: this.#reserve,
-    };
-    this.housekeeping = new Housekeeping(log, { ...targets, ...polled, actions: this.#actions });
+      actions: this.#actions,
+    });
     this.#inboxHandlers = this.#createInboxHandlers(dependencies, started, { backups, configurations });
-    this.#addInputs(started, rules);
+    this.#serviceRouter = serviceLink.createRouter(
+      { ...serviceRequestHandlers({ ...shared, ...dependencies, view }), ...tools },
+      { costListener: clients.admission, onCloseReader: (id) => clients.readers.onServiceClose(id) },
+    );
+    shared.roster.onChange(() => updateLogDestinations(log));
     extension?.start(extensionControl(sessions, clients));
   }
 
@@ -254,14 +275,16 @@ export class ActiveMember {
     };
   }
 
-  #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): void {
+  /** Adds a job for each source of inputs. The jobs run in this order. @returns the job of the ingress. */
+  #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): Job {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
     inbox.wakes(schedule.addInput(() => inbox.poll(this.#inboxHandlers), { repeats: false }));
-    serviceLink.wakes(schedule.addInput(() => serviceLink.poll(), { repeats: true }));
-    this.#clients.ingress.job = schedule.addInput(() => this.#pollIngress(), { repeats: false });
+    serviceLink.wakes(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
+    const ingressJob = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
     schedule.startTicks(() => rules.submit(TICK), longestParkNs(config));
+    return ingressJob;
   }
 
   /** Carries out one effect of the rules. The parts that only observe effects see it first. */
@@ -296,10 +319,8 @@ export class ActiveMember {
     this.#divergence.sendDigests(nowNs);
     workCount += extension?.work(nowNs, view, submit) ?? 0;
     publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
-    workCount += this.#queries.poll(nowNs);
-    if (this.#clients.admission.probe !== undefined) {
-      this.#clients.admission.checkDelay(nowNs);
-    }
+    workCount += this.#queries.poll(nowNs, this.#clients.admission);
+    this.#clients.admission.checkDelay(nowNs);
     const sentCount = this.#links.sendDue(nowNs);
     // A follower's new position may let it read entries that were committed meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
@@ -371,7 +392,7 @@ export class ActiveMember {
     const { commitPosition, slowestVoterPosition } = this.view;
     const { termBufferLength } = this.#logDependencies.recording.format;
     if (isAppending && this.#pace.mustWait(this.#now.ns, commitPosition, slowestVoterPosition, termBufferLength)) {
-      this.#clients.ingress.job?.poll();
+      this.#ingressJob.poll();
       return 0;
     }
     const isOpen = isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';

@@ -19,6 +19,7 @@ import {
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
+import type { ServiceRouter, ToolRequestHandlers } from './base/service-link.ts';
 import { serviceRequestHandlers } from './log/service-requests.ts';
 import { pauseAfterDivergence } from './operating/divergence-guard.ts';
 import { Operator } from './operating/maintenance.ts';
@@ -34,6 +35,9 @@ export class ConsensusModuleAgent implements Agent {
   readonly #dependencies: MemberDependencies;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
+  readonly #toolHandlers: ToolRequestHandlers;
+  /** Routes the requests of services and tools until the member is active. */
+  readonly #startRouter: ServiceRouter;
   #starting: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
   readonly #slowJob: Job;
@@ -47,7 +51,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#dependencies = dependencies;
     this.#markFile = markFile;
     this.#archiveConfig = archiveConfig;
-    const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
+    const { shared, serviceLink } = dependencies;
     const { aeron, config, counters, platform } = shared;
     const { valuesBuffer } = aeron.countersReader;
     const tracker = new DutyCycleTracker({
@@ -61,20 +65,9 @@ export class ConsensusModuleAgent implements Agent {
     aeron.waits.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
     this.#slowJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startJob = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
-    const view = () => this.#member?.view;
-    const handlers = serviceRequestHandlers({
-      config,
-      platform,
-      roster: shared.roster,
-      events: shared.events,
-      state,
-      serviceLink,
-      serviceAcks,
-      digests: dependencies.digests,
-      progresses,
-      view,
-    });
-    serviceLink.handlers = { ...handlers, ...this.operator.toolHandlers(serviceLink) };
+    this.#toolHandlers = this.operator.toolHandlers(serviceLink);
+    const handlers = serviceRequestHandlers({ ...shared, ...dependencies, view: undefined });
+    this.#startRouter = serviceLink.createRouter({ ...handlers, ...this.#toolHandlers });
   }
 
   doWork(): number {
@@ -87,7 +80,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** For an event of the driver, and for all wait queues that have no job of their own. */
+  /** Runs after an event of the driver, and after a signal on any wait queue that has no job of its own. */
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
     const workCount = hasDriverEvents ? this.#invokeClient() : 0;
@@ -130,13 +123,13 @@ export class ConsensusModuleAgent implements Agent {
     const { shared, serviceLink } = this.#dependencies;
     this.#starting ??= this.#newStart();
     this.#startJob.poll();
-    const workCount = serviceLink.poll();
+    const workCount = serviceLink.poll(this.#startRouter);
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#starting.next();
       if (done === true) {
         this.#startJob.close();
-        this.#member = new ActiveMember(this.#dependencies, value, this.#slowJob);
+        this.#member = new ActiveMember(this.#dependencies, value, this.#slowJob, this.#toolHandlers);
       }
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {

@@ -146,10 +146,13 @@ async function replayToServices(
   assert(config !== undefined, 'there is no service');
   const acks = new ServiceAcks(containers.length);
   const link = await ServiceLink.open(archive.aeron, { ...config, serviceCount: containers.length });
-  link.handlers = { ServiceAck: (ack) => acks.add(ack.toObject()), onServiceMessage: () => undefined };
+  const router = link.createRouter({
+    ServiceAck: (ack) => acks.add(ack.toObject()),
+    onServiceMessage: () => undefined,
+  });
   const wait = (probe: () => unknown): Promise<unknown> =>
     waitFor(call, Number.POSITIVE_INFINITY, () => {
-      while (link.poll() > 0) {
+      while (link.poll(router) > 0) {
         // Timers and messages that the services ask for are in the log already.
       }
       return probe();

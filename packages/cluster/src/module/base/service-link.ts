@@ -26,8 +26,8 @@ import { isReaderId } from '../../state/session-owner.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
- * It fits a message at the shortest term length. Readers leave about as much of the stream free, because a standby must
- * be able to join the log of the next leader.
+ * A block of this length fits a message even at the shortest term length. Queries of readers leave about this much of
+ * the stream free, so that a standby can always tell its services to join the log of the next leader.
  */
 const PIECE_LENGTH = 4096;
 
@@ -56,27 +56,38 @@ export type ToolRequestHandlers = Pick<
 /** Gets what the services tell admission. */
 export interface CostListener {
   onCosts(costs: ServiceCostsFields): void;
-  onScreened(clusterSessionId: number, queryId: number, isAdmitted: boolean): void;
+  onValidated(clusterSessionId: number, queryId: number, isAccepted: boolean): void;
 }
 
+/** Only an active member serves clients. Without these handlers, the messages for them are dropped. */
+interface ClientHandlers {
+  readonly costListener: CostListener;
+  /** A service closes the session of a reader at this standby. */
+  readonly onCloseReader: (clusterSessionId: number) => void;
+}
+
+export type ServiceRouter = SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>;
+
 export class ServiceLink {
-  costListener: CostListener | undefined;
   /** Whether all services report what their work costs. Those of the reference do not. */
   reportsCosts = false;
-  /** They hold only for a single service, because the module can't tell for which of several a message is meant. */
+  /** What the service can do. With several services both stay false, because a message does not name its service. */
   traits = { screens: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
   readonly prices = new Map<number, number>();
   /** By service id, the position of the oldest deletion whose file waits for `ReleaseFiles`. */
   readonly deletedFilePositions = new Map<number, number>();
-  /** Those that are not answered yet. */
+  /** The requests to rewrite files that are not answered yet. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
-  /** A service has given up a reader of this standby. */
-  onCloseReader: ((clusterSessionId: number) => void) | undefined;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
-  #assembler: ControlledFragmentAssembler | undefined;
+  /** The argument of the current `poll`. */
+  #router!: ServiceRouter;
+  readonly #assembler = new ControlledFragmentAssembler(
+    (buffer, offset, length) =>
+      this.#router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
+  );
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
@@ -105,59 +116,55 @@ export class ServiceLink {
     return new ServiceLink(publication, subscription, config.serviceCount);
   }
 
-  /** The handlers of the requests. Set them once, before the first `poll`. */
-  set handlers({ onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers) {
-    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
-      CLUSTER_SCHEMA,
-      {
-        ...asControlled({
-          ...handlers,
-          AcceptQueries: ({ serviceId, servesClients, servesReaders }) => {
-            if (servesClients) {
-              this.#queryServiceIds.add(serviceId);
-            }
-            if (servesReaders) {
-              this.#readerServiceIds.add(serviceId);
-            }
-          },
-          AcceptAdmission: ({ serviceId, screens, hasTypedCalls }) => {
-            this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
-            this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
-          },
-          RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
-          DeletedFiles: ({ serviceId, logPosition }) => {
-            if (logPosition < 0) {
-              this.deletedFilePositions.delete(serviceId);
-            } else {
-              this.deletedFilePositions.set(serviceId, logPosition);
-            }
-          },
-          ServiceCosts: (costs) => this.costListener?.onCosts(costs.toObject()),
-          CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),
-          ScreeningResult: ({ clusterSessionId, queryId, isAdmitted }) =>
-            this.costListener?.onScreened(clusterSessionId, queryId, isAdmitted),
-          CloseSession: (request) =>
-            isReaderId(request.clusterSessionId)
-              ? this.onCloseReader?.(request.clusterSessionId)
-              : handlers.CloseSession?.(request),
-        }),
-        SessionMessageHeader: (header, { end }) => {
-          // The lower half of the session id: services write their id as an int64.
-          const serviceId = header.clusterSessionId;
-          const start = header.messageStart + SESSION_HEADER_LENGTH;
-          onServiceMessage(serviceId, header.buffer, start, end - start);
-          return ControlledAction.CONTINUE;
+  /** Builds the argument for `poll`. The link itself handles the messages in which the services describe themselves. */
+  createRouter(
+    { onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers,
+    clients?: ClientHandlers,
+  ): ServiceRouter {
+    return new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(CLUSTER_SCHEMA, {
+      ...asControlled({
+        ...handlers,
+        AcceptQueries: ({ serviceId, servesClients, servesReaders }) => {
+          if (servesClients) {
+            this.#queryServiceIds.add(serviceId);
+          }
+          if (servesReaders) {
+            this.#readerServiceIds.add(serviceId);
+          }
         },
-        ServiceAck: (ack) => {
-          handlers.ServiceAck?.(ack);
-          return ControlledAction.BREAK; // the module acts on it before it reads further
+        AcceptAdmission: ({ serviceId, screens, hasTypedCalls }) => {
+          this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
+          this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
         },
+        RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
+        DeletedFiles: ({ serviceId, logPosition }) => {
+          if (logPosition < 0) {
+            this.deletedFilePositions.delete(serviceId);
+          } else {
+            this.deletedFilePositions.set(serviceId, logPosition);
+          }
+        },
+        ServiceCosts: (costs) => clients?.costListener.onCosts(costs.toObject()),
+        CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),
+        ScreeningResult: ({ clusterSessionId, queryId, isAdmitted }) =>
+          clients?.costListener.onValidated(clusterSessionId, queryId, isAdmitted),
+        CloseSession: (request) =>
+          isReaderId(request.clusterSessionId)
+            ? clients?.onCloseReader(request.clusterSessionId)
+            : handlers.CloseSession?.(request),
+      }),
+      SessionMessageHeader: (header, { end }) => {
+        // The lower half of the session id: services write their id as an int64.
+        const serviceId = header.clusterSessionId;
+        const start = header.messageStart + SESSION_HEADER_LENGTH;
+        onServiceMessage(serviceId, header.buffer, start, end - start);
+        return ControlledAction.CONTINUE;
       },
-    );
-    this.#assembler = new ControlledFragmentAssembler(
-      (buffer, offset, length) =>
-        router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
-    );
+      ServiceAck: (ack) => {
+        handlers.ServiceAck?.(ack);
+        return ControlledAction.BREAK; // the module acts on it before it reads further
+      },
+    });
   }
 
   /** The longest message to the services, in bytes. */
@@ -225,13 +232,12 @@ export class ServiceLink {
   }
 
   /** Sends what waits, and reads requests. @returns the number of fragments read. */
-  poll(): number {
+  poll(router: ServiceRouter): number {
+    this.#router = router;
     while (this.#unsent[0]?.() === true) {
       this.#unsent.shift();
     }
-    return this.#assembler === undefined
-      ? 0
-      : this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    return this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }
 
   /** Sends the message now, or as soon as the services take it. */

@@ -25,7 +25,7 @@ export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config'
   readonly digests: DigestExchange;
   readonly progresses: MemberProgresses;
   /** Undefined until the member takes part in elections. */
-  readonly view: () => ConsensusView | undefined;
+  readonly view: ConsensusView | undefined;
 }
 
 export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceRequestHandlers {
@@ -51,10 +51,9 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
 }
 
 function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
-  const { platform, progresses, roster, serviceLink } = targets;
+  const { platform, progresses, roster, serviceLink, view } = targets;
   const { memberId, votingMembers: members } = roster;
   const standbys = roster.members.filter((member) => !members.includes(member));
-  const view = targets.view();
   const leaderMemberId = view?.leaderMemberId ?? -1;
   if (!isExtended) {
     const activeMembers = formatClusterMembers(members);

@@ -17,7 +17,7 @@ function snapshotCountFor(memberId: number): number {
   const view = { isAppending: true, commitPosition: 0, followerDisks, voters: { ids: [0, 1, 2], quorum: 2 } };
   const reserve = new StorageReserve(dependencies as never, {
     view: view as never,
-    admission: { isDiskFull: false, screensCalls: () => true },
+    admission: { isDiskFull: false, validatesCalls: () => true },
     trySnapshot: () => ++count > 0,
   });
   for (let step = 0; step < 10; step++) {

@@ -37,7 +37,7 @@ const SUBJECT = 'disks';
 
 interface ReserveDependencies {
   readonly view: ConsensusView;
-  readonly admission: { isDiskFull: boolean; readonly screensCalls: () => boolean };
+  readonly admission: { isDiskFull: boolean; validatesCalls(): boolean };
   /** @returns false if the member does not lead, or is busy. */
   readonly trySnapshot: () => boolean;
 }
@@ -113,7 +113,7 @@ export class StorageReserve {
     const isOwnUrgent = this.#usableLength < LEADER_SHARE * config.storageReserveLength;
     const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
-    const isShut = level !== DISK_OK && !admission.screensCalls();
+    const isShut = level !== DISK_OK && !admission.validatesCalls();
     this.#announce(level, this.#lowIdsOf(disks, nowNs), isShut);
     this.isUndecided = !this.#tryLog(isShut ? DISK_OK : level);
     this.isClosed = isShut || this.isUndecided;

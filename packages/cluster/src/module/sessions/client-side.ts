@@ -3,7 +3,7 @@
 
 import { peerWarner } from '@aeron/client/internal';
 import { Ledger } from '@aeron/codecs/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { type Job, NS_PER_MS } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
 import { Admission } from './admission.ts';
@@ -18,6 +18,8 @@ import { ReplyPort } from './reply-port.ts';
 interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
   readonly changes: MemberChanges;
+  /** The job that polls the ingress. */
+  readonly ingressJob: Job;
 }
 
 export class ClientSide {
@@ -28,23 +30,26 @@ export class ClientSide {
   readonly replyPort: ReplyPort | undefined;
   readonly #isOpen: (clusterSessionId: number) => boolean;
   readonly #open: OpenClients;
+  readonly #relayed: RelayedClients;
   readonly #requests: ClientRequests;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(shared: SessionDependencies, { queries, changes, ...links }: ClientTargets, trySnapshot: () => boolean) {
+  constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
+    const { queries, changes, ingressJob, ...links } = given;
     const warnings = new Ledger('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
-    const admission = new Admission(shared, links.serviceLink, queries);
+    const admission = new Admission(shared, links.serviceLink, queries, ingressJob);
     this.admission = admission;
     this.readers = new Readers(dependencies, { ...links, admission });
     this.#isOpen = (id) => shared.state.sessions.isOpen(id) || this.readers.isOpen(id);
+    this.#relayed = new RelayedClients(shared, this.#open, admission);
     const targets = {
       connecting: this.connecting,
       open: this.#open,
       readers: this.readers,
-      relayed: new RelayedClients(shared, this.#open, admission),
+      relayed: this.#relayed,
       queries,
       admission,
       changes,
@@ -52,8 +57,7 @@ export class ClientSide {
     this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
     const { replyEndpoint } = shared.config;
     this.replyPort = replyEndpoint ? new ReplyPort(shared, replyEndpoint) : undefined;
-    this.ingress = new Ingress(dependencies, this.#requests);
-    this.#open.imageOf = (imageId) => this.ingress.imageOf(imageId);
+    this.ingress = new Ingress(dependencies, this.#requests, ingressJob);
   }
 
   /** Whether no client is connecting, or waits for a session event. */
@@ -85,8 +89,8 @@ export class ClientSide {
 
   /** Call it every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
-    this.#requests.relayed.sendUnsent();
-    return this.#open.poll(nowNs);
+    this.#relayed.sendUnsent();
+    return this.#open.poll(nowNs, this.ingress, this.#relayed);
   }
 
   /** Call it every few milliseconds, in any role. */
@@ -109,7 +113,7 @@ export class ClientSide {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();
     this.connecting.clear();
-    this.#requests.relayed.clear();
+    this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
       // Close ingress last: that reports its images as lost, which would end their sessions when this member leads

@@ -37,7 +37,7 @@ import type { Queries } from './queries.ts';
 import type { Readers } from './readers.ts';
 import type { RelayedClients } from './relayed-clients.ts';
 
-/** A peer may complete one message beyond its own limit. That alone must not reach the limit for all. */
+/** A peer may exceed its own limit by one message of this length. The limit for all peers leaves room for that. */
 const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
@@ -58,14 +58,14 @@ interface IngressStream {
 export class Ingress {
   readonly #dependencies: ModuleDependencies;
   readonly #requests: ClientRequests;
-  /** The job that polls it. */
-  job: Job | undefined;
+  readonly #job: Job;
   #streams: IngressStream[] = [];
 
-  constructor(dependencies: ModuleDependencies, requests: ClientRequests) {
+  /** @param job the job that calls `poll`. */
+  constructor(dependencies: ModuleDependencies, requests: ClientRequests, job: Job) {
     this.#dependencies = dependencies;
     this.#requests = requests;
-    requests.admission.onRoom = () => this.job?.wake();
+    this.#job = job;
   }
 
   open(isLeader: boolean): void {
@@ -91,33 +91,24 @@ export class Ingress {
         subscription: undefined,
       });
     }
-    this.job?.wake();
+    this.#job.wake();
   }
 
   /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#dependencies.config;
-    const { admission, relayed } = this.#requests;
-    admission.turns.beginPass(nowNs);
-    let count = relayed.busyLanes.size > 0 ? relayed.pollLanes() : 0;
+    let count = this.#requests.beginPass(nowNs);
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
         this.#await(stream, nowNs);
-        this.job?.poll();
+        this.#job.poll();
       } else {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
-    if (this.#requests.hasBacklog && count < ingressFragmentLimit) {
-      this.#requests.onIngressRead();
-    }
-    if (admission.turns.held.size > 0) {
-      admission.endPass(count);
-    }
-    if (this.#requests.isHeldUp || relayed.busyLanes.size > 0) {
-      this.#requests.isHeldUp = false;
-      this.job?.poll();
+    if (this.#requests.endPass(count)) {
+      this.#job.poll();
     }
     return count;
   }
@@ -147,8 +138,8 @@ export class Ingress {
     try {
       stream.pending ??= stream.add();
       stream.subscription = stream.pending.poll(nowNs);
-      if (stream.subscription !== undefined && this.job !== undefined) {
-        stream.reader.wakes(this.job, stream.subscription);
+      if (stream.subscription !== undefined) {
+        stream.reader.wakes(this.#job, stream.subscription);
       }
     } catch (error) {
       // The port may be in use for a moment. Without ingress a leader would serve nobody.
@@ -193,23 +184,23 @@ interface RequestTargets {
 
 /** Handles each message from a client. */
 export class ClientRequests {
-  /** Only a standby reads its ingress then. It knows no leader to which it could redirect a client. */
+  /** While it is true, only a standby reads its ingress. It knows no leader to which it could redirect a client. */
   isBetweenTerms = false;
-  /** A message has to wait. Not all that ends the wait causes a wake-up. */
-  isHeldUp = false;
-  /** Whether an image that was held back may not have been read to its end since. */
-  hasBacklog = false;
-  readonly relayed: RelayedClients;
-  readonly admission: Admission;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
   readonly #readers: Readers;
+  readonly #relayed: RelayedClients;
   readonly #queries: Queries;
+  readonly #admission: Admission;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
   readonly #header = new SessionMessageHeaderFlyweight();
   readonly #trySnapshot: () => boolean;
   /** Whether the request that was routed last must be delivered again. */
   #isPostponed = false;
+  /** Whether a message has had to wait in this pass. */
+  #isHeldUp = false;
+  /** Whether an image that was held back may not have been read to its end since. */
+  #hasBacklog = false;
 
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
@@ -222,8 +213,8 @@ export class ClientRequests {
     this.#open = open;
     this.#readers = readers;
     this.#queries = queries;
-    this.admission = admission;
-    this.relayed = relayed;
+    this.#admission = admission;
+    this.#relayed = relayed;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
@@ -278,6 +269,27 @@ export class ClientRequests {
     });
   }
 
+  /** Call it before the images are read. @returns the number of waiting messages from gateways that it has taken. */
+  beginPass(nowNs: number): number {
+    this.#admission.beginPass(nowNs);
+    return this.#relayed.busyLanes.size > 0 ? this.#relayed.pollLanes() : 0;
+  }
+
+  /**
+   * Call it after the images were read.
+   *
+   * @returns whether a message waits. Then the ingress must be polled, because a wait can end without a wake-up.
+   */
+  endPass(fragmentCount: number): boolean {
+    if (this.#hasBacklog && fragmentCount < this.#dependencies.config.ingressFragmentLimit) {
+      this.#hasBacklog = this.#open.onIngressRead();
+    }
+    this.#admission.endPass(fragmentCount);
+    const isWaiting = this.#isHeldUp || this.#relayed.busyLanes.size > 0;
+    this.#isHeldUp = false;
+    return isWaiting;
+  }
+
   onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     if (isSessionMessage(buffer, offset, length)) {
       return this.#onSessionMessage(buffer, offset, length, header);
@@ -292,15 +304,11 @@ export class ClientRequests {
     try {
       routeRequest(this.#router, buffer, offset, length, header);
     } catch (error) {
-      // Whatever a client sends, the duty cycle must reach its heartbeats.
+      // A bad request must not end the duty cycle, or a client could keep the member from sending its heartbeats.
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
-    this.isHeldUp ||= this.#isPostponed;
+    this.#isHeldUp ||= this.#isPostponed;
     return this.#isPostponed ? ControlledAction.ABORT : ControlledAction.CONTINUE;
-  }
-
-  onIngressRead(): void {
-    this.hasBacklog = this.#open.onIngressRead();
   }
 
   onIngressLost(imageId: number): void {
@@ -315,14 +323,14 @@ export class ClientRequests {
     const image = header.context as Image;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     const arrival = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
-    const lane = this.relayed.lanes.get(clusterSessionId);
+    const lane = this.#relayed.lanes.get(clusterSessionId);
     const senderId = lane?.gateway.clusterSessionId ?? clusterSessionId;
     if (lane !== undefined && !state.sessions.isOpen(clusterSessionId)) {
       return ControlledAction.CONTINUE;
     }
     if (!this.#isOpen(leadershipTermId, senderId, header)) {
       const isTaken = this.#readers.onSessionMessage(arrival, timestamp);
-      this.isHeldUp ||= !isTaken;
+      this.#isHeldUp ||= !isTaken;
       return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
     if (!view.isAppending) {
@@ -336,13 +344,13 @@ export class ClientRequests {
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
     let isTaken: boolean;
     if (lane === undefined) {
-      isTaken = isQuery ? this.admission.offerQuery(arrival) : this.admission.offerMessage(arrival);
+      isTaken = isQuery ? this.#admission.offerQuery(arrival) : this.#admission.offerMessage(arrival);
     } else {
-      isTaken = this.relayed.onMessage(lane, arrival, isQuery);
+      isTaken = this.#relayed.onMessage(lane, arrival, isQuery);
     }
     if (!isTaken) {
-      this.isHeldUp = true;
-      this.hasBacklog = true;
+      this.#isHeldUp = true;
+      this.#hasBacklog = true;
       this.#open.onHeldBack(image);
     }
     return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
@@ -437,7 +445,10 @@ export class ClientRequests {
     });
   }
 
-  /** ALLOW_ALL names nobody, so it does not give the right of a member to every key, or to clients that lack one. */
+  /**
+   * Returns why the sender may not change the members, if so. In a cluster with keys, a client needs an explicit rule
+   * of the authorisation service: ALLOW_ALL is not enough.
+   */
   #changeDenial(principal: Uint8Array | undefined, header: Header): string | undefined {
     const { identity } = header.context as Image;
     const role = keyRoleOf(identity);

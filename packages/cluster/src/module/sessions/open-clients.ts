@@ -34,7 +34,7 @@ const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
 
-/** A stream shows the end of its sender after about this time. A shorter session timeout asks for more than that. */
+/** A stream notices a dead sender after about this time. A shorter session timeout spares no blocked client. */
 const STREAM_TIMEOUT_NS = 10e9;
 
 /** Bounds the memory for clients that ask and never read. */
@@ -72,10 +72,12 @@ export interface SessionWatcher {
   onClosed(session: SessionRecord): void;
 }
 
+/** Finds an ingress image by its correlation id. */
+export interface IngressImages {
+  imageOf(imageId: number): Image | undefined;
+}
+
 export class OpenClients {
-  watcher: SessionWatcher | undefined;
-  /** Finds an ingress image by its correlation id. */
-  imageOf: ((imageId: number) => Image | undefined) | undefined;
   readonly #dependencies: HostDependencies;
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
@@ -203,9 +205,11 @@ export class OpenClients {
   /**
    * Sends pending events, and closes sessions. Only while the leader may append to the log.
    *
+   * @param ingress with it, a client whose event loop is blocked keeps its session for longer.
+   * @param watcher is needed if gateways relay sessions.
    * @returns the work count.
    */
-  poll(nowNs: number): number {
+  poll(nowNs: number, ingress?: IngressImages, watcher?: SessionWatcher): number {
     const nowMs = nowNs / NS_PER_MS;
     this.#link(nowNs);
     this.#excuseHeldBack(nowMs);
@@ -214,8 +218,10 @@ export class OpenClients {
       this.sendAdminResponse(response);
     }
     let workCount = 0;
-    for (const session of this.#dependencies.state.sessions.closing(nowMs, this.#isExcused)) {
-      workCount += this.#close(session, nowMs) ? 1 : 0;
+    const isExcused = (session: SessionRecord, silentMs: number): boolean =>
+      this.#keepAlive(session, silentMs, watcher) || this.#isBlocked(session, silentMs, ingress);
+    for (const session of this.#dependencies.state.sessions.closing(nowMs, isExcused)) {
+      workCount += this.#close(session, nowMs, watcher) ? 1 : 0;
     }
     this.#sendCloseNotices(nowNs);
     return workCount;
@@ -252,27 +258,32 @@ export class OpenClients {
     }
   }
 
-  readonly #isExcused = (session: SessionRecord, silentMs: number): boolean => {
+  /** Counts a silent session as active if its gateway keeps it alive. @returns whether it has done so. */
+  #keepAlive(session: SessionRecord, silentMs: number, watcher: SessionWatcher | undefined): boolean {
     const { clusterSessionId, lastActivityMs } = session;
-    if (this.watcher?.isKeptAlive(clusterSessionId)) {
+    if (watcher?.isKeptAlive(clusterSessionId)) {
       this.#dependencies.state.sessions.onActivity(clusterSessionId, lastActivityMs + silentMs);
       return true;
     }
-    return this.#isBlocked(session, silentMs);
-  };
+    return false;
+  }
 
-  /** Keep-alives need the event loop of the client, but the heartbeats of its stream come from its media driver. */
-  readonly #isBlocked = ({ clusterSessionId, correlationId }: SessionRecord, silentMs: number): boolean => {
+  /**
+   * Whether a silent client is alive, but has blocked its event loop. Its keep-alives stop then, but its media driver
+   * still sends the heartbeats of its stream.
+   */
+  #isBlocked({ clusterSessionId, correlationId }: SessionRecord, silentMs: number, ingress?: IngressImages): boolean {
     const { sessionTimeoutNs, sessionBlockedTimeoutNs } = this.#dependencies.config;
     const imageId = this.#clients.get(clusterSessionId)?.imageId;
     const mayWait = sessionTimeoutNs >= STREAM_TIMEOUT_NS && silentMs * NS_PER_MS <= sessionBlockedTimeoutNs;
-    const image = mayWait && mayBlock(correlationId) && imageId !== undefined ? this.imageOf?.(imageId) : undefined;
+    const image = mayWait && mayBlock(correlationId) && imageId !== undefined ? ingress?.imageOf(imageId) : undefined;
     return image !== undefined && (image.activeTransportCount > 0 || image.sourceIdentity === IPC_CHANNEL);
-  };
+  }
 
   /**
-   * A client that is held back is not silent. That includes one that shares its publication, and has not reached this
-   * leader yet. But the messages of a client that has died are dropped, because nobody waits for their answers.
+   * Keeps the sessions of held-back images from timing out, because their keep-alives wait behind the held message.
+   * That includes sessions that may share such an image, and whose first message this leader has not read yet. But if
+   * the sender has died, its sessions are closed, because nobody waits for the answers.
    */
   #excuseHeldBack(nowMs: number): void {
     if (this.#heldImages.size === 0) {
@@ -313,8 +324,8 @@ export class OpenClients {
   }
 
   /**
-   * Gets publications and counters from the media driver. A client can't know this leader before, so it does not time
-   * out.
+   * Gets publications and counters from the media driver. A session does not time out until its publication exists,
+   * because its client can't learn of this leader before.
    */
   #link(nowNs: number): void {
     let addingCount = 0;
@@ -378,7 +389,7 @@ export class OpenClients {
     );
   }
 
-  #close(session: SessionRecord, nowMs: number): boolean {
+  #close(session: SessionRecord, nowMs: number, watcher: SessionWatcher | undefined): boolean {
     const { clusterClock, counters, publisher, state, view } = this.#dependencies;
     const { clusterSessionId, closeReason = 'TIMEOUT' } = session;
     const entry = { leadershipTermId: view.leadershipTermId, timestamp: clusterClock.time() };
@@ -393,7 +404,7 @@ export class OpenClients {
     logEvent(this.#dependencies, 'APPEND_SESSION_CLOSE', { ...entry, sessionId: clusterSessionId, closeReason });
     logSessionState(this.#dependencies, clusterSessionId, ['OPEN', 'CLOSED'], closeReason);
     state.sessions.onClosed(clusterSessionId, position);
-    this.watcher?.onClosed(session);
+    watcher?.onClosed(session);
     if (closeReason === 'TIMEOUT') {
       counters.clientTimeouts.increment();
     }

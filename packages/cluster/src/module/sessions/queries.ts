@@ -28,7 +28,7 @@ interface QueryBytes {
   readonly length: number;
 }
 
-/** The request of a standby waits like a query. */
+/** A standby's request for the read position waits at the barrier like a query. */
 type WaitingQuery = Read & (ClientQuery | { readonly request: ReadPositionRequest });
 
 interface QueryLinks {
@@ -37,11 +37,14 @@ interface QueryLinks {
   readonly hasReferencePeer: () => boolean;
 }
 
+export interface DiversionListener {
+  /** A query will not reach the services as a query. It was dropped, or appended to the log like a message. */
+  onDiverted(clusterSessionId: number, queryId: number): void;
+}
+
 export class Queries {
   /** The last query that was given to the services. */
   releasedId = 0;
-  /** A query will not reach the services as one. */
-  onDiverted: ((clusterSessionId: number, queryId: number) => void) | undefined;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
   readonly #links: QueryLinks;
@@ -103,8 +106,13 @@ export class Queries {
   }
 
   /** Call it after the services were told the commit position. @returns the work count. */
-  poll(nowNs: number): number {
-    return this.rules.isIdle ? 0 : this.rules.poll(nowNs / NS_PER_MS, this.#release, this.#divert);
+  poll(nowNs: number, listener: DiversionListener): number {
+    return this.rules.isIdle ? 0 : this.#pollWaiting(nowNs, listener);
+  }
+
+  /** It is apart from `poll`, so that an idle member allocates no closure. */
+  #pollWaiting(nowNs: number, listener: DiversionListener): number {
+    return this.rules.poll(nowNs / NS_PER_MS, this.#release, (query) => this.#divert(query, listener));
   }
 
   readonly #release = (query: WaitingQuery): boolean => {
@@ -120,8 +128,11 @@ export class Queries {
     return true;
   };
 
-  /** The quorum may depend on a member of the reference that has appeared, and it acknowledges no heartbeat. */
-  readonly #divert = (query: WaitingQuery): boolean => {
+  /**
+   * Takes a waiting query out of the read barrier once a Java member has appeared. Such a member acknowledges no read
+   * heartbeat, so the query might never get its quorum.
+   */
+  #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
     if (!this.#links.hasReferencePeer()) {
       return false;
@@ -137,8 +148,8 @@ export class Queries {
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
     if (isTaken) {
       this.releasedId = queryId;
-      this.onDiverted?.(clusterSessionId, queryId);
+      listener.onDiverted(clusterSessionId, queryId);
     }
     return isTaken;
-  };
+  }
 }

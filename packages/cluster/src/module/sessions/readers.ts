@@ -15,11 +15,12 @@ import { SessionTable } from '../../state/session-table.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { ClientDependencies, HostDependencies } from '../base/session-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import type { Admission, Arrival } from './admission.ts';
+import type { Admission } from './admission.ts';
+import type { Arrival } from './arrival.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { OpenClients } from './open-clients.ts';
 
-/** Requests for a position that may be on their way. That covers a round trip of as many heartbeat intervals. */
+/** This many requests for a read position may be unanswered. One is sent in each heartbeat interval. */
 const MAX_OPEN_ROUNDS = 64;
 
 export interface ReaderLinks {
@@ -41,7 +42,7 @@ export class Readers {
   readonly #rejected = new WeakSet<Image>();
   /** The times at which the open rounds were sent. */
   readonly #sentAtMs = new Map<number, number>();
-  /** It begins at random, so that a late answer to an earlier process fits no round. */
+  /** The last round. It starts at a random number, so that a late answer to an earlier process matches no round. */
   #round = 0;
   #askAtNs = Number.NEGATIVE_INFINITY;
   /** The first position that a leader has named. It is beyond all that readers have seen before a restart. */
@@ -55,7 +56,6 @@ export class Readers {
     const host = this.#hostDependencies();
     this.open = new OpenClients(host);
     this.connecting = new ConnectingClients(host, (client) => this.open.add(client));
-    links.serviceLink.onCloseReader = (id) => void this.#sessions.close(id, 'SERVICE_ACTION');
   }
 
   /** Call it after each election. A change of the role ends a term. */
@@ -85,12 +85,20 @@ export class Readers {
     this.isBusy = !(this.connecting.isIdle && this.open.isIdle && (this.isServing || this.#sessions.size === 0));
   }
 
-  /** A mark that the services have no room for is dropped. Until the next one, they take their state to be older. */
+  /**
+   * Tells the services which log position was current at which time. If their stream is full, the message is dropped.
+   * That is safe: until the next one, they only overestimate the age of their state.
+   */
   onReadPosition({ round, logPosition }: ReadPosition): void {
     const timeMs = this.#sentAtMs.get(round);
     if (timeMs !== undefined && this.#links.serviceLink.send('StandbyMark', { logPosition, timeMs })) {
       this.#firstPosition = Math.min(this.#firstPosition, logPosition);
     }
+  }
+
+  /** A service has asked to close the session of a reader. */
+  onServiceClose(clusterSessionId: number): void {
+    this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
   }
 
   isOpen(clusterSessionId: number): boolean {
@@ -168,14 +176,14 @@ export class Readers {
     }
   }
 
-  /** It asks without readers too, so that the first one finds a low age. */
+  /** Asks for the leader's read position. It does so even without readers, so that the first one finds fresh state. */
   #askLeader(nowNs: number): void {
     const { config, platform, roster, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;
     if (this.isServing && nowNs >= this.#askAtNs && leaderMemberId >= 0) {
       const round = ++this.#round;
       this.#askAtNs = nowNs + config.leaderHeartbeatIntervalNs;
-      // The clock of the timeouts stands still while the process is paused.
+      // The age must include pauses of this process. `nowNs` leaves them out, so `elapsedNs` is used.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
       const { memberId } = roster;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });

@@ -18,10 +18,11 @@ import { copyOf } from '../../protocol/copy-of.ts';
 import { gatewayIdOf, MEMBER_PRINCIPAL, relayedChannel, relayedOwnerOf } from '../../state/session-owner.ts';
 import type { SessionRecord } from '../../state/session-table.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { Admission, Arrival } from './admission.ts';
+import type { Admission } from './admission.ts';
+import type { Arrival } from './arrival.ts';
 import type { OpenClients, SessionWatcher } from './open-clients.ts';
 
-/** Each is in every snapshot. */
+/** The number of relayed sessions is limited, because every snapshot contains them all. */
 const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
 /** What a message that waits takes on the heap besides its bytes. */
@@ -43,7 +44,7 @@ interface Gateway {
   readonly unsent: RelayEventFields[];
 }
 
-/** What waits of one caller from one gateway. */
+/** The memory taken by the waiting messages of one caller at one gateway. */
 interface CallerQueue {
   length: number;
   isHeld: boolean;
@@ -53,7 +54,7 @@ interface CallerQueue {
 export interface Lane {
   readonly gateway: Gateway;
   readonly caller: string;
-  /** Whose turn its messages take. */
+  /** The identity under which admission accounts for its messages. */
   readonly identity: Identity;
   readonly waiting: { readonly arrival: Arrival; readonly isQuery: boolean }[];
 }
@@ -74,7 +75,6 @@ export class RelayedClients implements SessionWatcher {
     this.#dependencies = dependencies;
     this.#open = open;
     this.#admission = admission;
-    open.watcher = this;
   }
 
   /** @param image that of the gateway's own session. @returns false if the request must be delivered again. */
@@ -102,7 +102,7 @@ export class RelayedClients implements SessionWatcher {
       return false;
     }
     this.#addLane(relayedSessionId, gateway, caller);
-    // It need not wait for the commit, because the gateway asks the next leader again.
+    // The answer need not wait for the commit, because the gateway asks again after a change of the leader.
     this.#send(gateway, { code: RelayCode.OPENED, connectionId, relayedSessionId });
     return true;
   }

@@ -31,7 +31,7 @@ const MAX_AHEAD_LENGTH = 4 * 1024 * 1024;
 
 /** What a caller and a session have in common. */
 class Account {
-  /** The time that it has used. It is raised while the account is idle, so that nobody saves up. */
+  /** The service time that it has used. It is raised after an idle period, so that idle time earns no credit. */
   spentNs = 0;
   /** Calls that are admitted and not done, and their estimated time. */
   aheadCount = 0;
@@ -60,9 +60,9 @@ class Account {
 
 /** Decides the turns among callers, or among the sessions of one caller. */
 class Line {
-  /** The time that all who take part have used. */
+  /** The virtual time of the queue. No account that takes part counts as having used less time than this. */
   clockNs = 0;
-  /** The least time that one who waits will have used after its next message. */
+  /** The lowest total time that any waiting account will have used after its next message. */
   turnNs = Number.POSITIVE_INFINITY;
   #lowestNs = Number.POSITIVE_INFINITY;
 
@@ -122,7 +122,7 @@ export class SessionAccount extends Account {
     return this.#pastCount > 0;
   }
 
-  /** Each report weighs as much as all before it. */
+  /** Updates the average cost of a call. Earlier reports lose half their weight each time. */
   updateEstimate(): void {
     this.#pastNs = this.#pastNs / 2 + this.newNs;
     this.#pastCount = this.#pastCount / 2 + this.newCount;
@@ -186,8 +186,8 @@ export class Turns {
   }
 
   /**
-   * Call it after a pass that has taken nothing. Whoever has not asked in it no longer waits, and must not block
-   * others.
+   * Call it after a pass that has taken no message. A session that has offered nothing in that pass no longer waits, so
+   * it is removed from the queue, where it would block others.
    */
   dropAbsent(): void {
     for (const session of this.held) {
@@ -202,13 +202,13 @@ export class Turns {
     if (!session.isMeasured) {
       return FIRST_WINDOW;
     }
-    // Behind the work of others, it needs as much of its own to get its share.
+    // The window grows by the work that others have ahead. Otherwise this session would get less time than they do.
     const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.aheadNs - session.aheadNs;
     const earned = session.earnedWindow(this.#nowNs, this.#periodNs);
     return Math.max(SESSION_WINDOW, Math.min(earned, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
   }
 
-  /** Whether a session that waits already goes on waiting, whatever its message costs. */
+  /** Whether a waiting session must go on waiting, whatever its message costs. That saves pricing the message again. */
   staysHeld(session: SessionAccount): boolean {
     const staysHeld =
       this.held.size > 0 && this.held.has(session) && !(this.#hasRoom && this.#isWithinWindows(session));
@@ -273,7 +273,7 @@ export class Turns {
     }
   }
 
-  /** A single long delay, such as a slow sync, makes no more room. */
+  /** Takes a measured delay. The lower of the last two counts, so one slow sync does not admit more work. */
   onDelay(delayNs: number): void {
     this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
     this.#lastDelayNs = delayNs;
@@ -296,7 +296,7 @@ export class Turns {
     );
   }
 
-  /** Whoever waits only for its own window keeps nobody else waiting. */
+  /** Rebuilds the admission queue. It skips sessions and callers at their in-flight limit, so they block nobody. */
   #lineUp(): void {
     const callers = this.#callersInLine;
     this.#line.clear();

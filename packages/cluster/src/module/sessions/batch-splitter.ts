@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Appends messages to the log when it is their session's turn. It splits a long or costly batch into several entries,
+ * so that the calls of other sessions can run in between.
+ */
+import { NS_PER_MS } from '@aeron/core/internal';
+import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
+import type { ServiceLink } from '../base/service-link.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { Session } from './admission-accounts.ts';
+import type { Fairness } from './admission-fairness.ts';
+import { type Arrival, appendToLog } from './arrival.ts';
+import { BatchWriter, batchCallCount, batchHeaderLength, callEnd, callKind } from './batch-framing.ts';
+import type { Load } from './turns.ts';
+
+/** The price of a call that the service has never run. */
+const UNKNOWN_PRICE_NS = 50 * NS_PER_MS;
+/** A batch is split so that the service needs about this long for one entry, at most. */
+const MAX_PART_NS = 25 * NS_PER_MS;
+
+/** Consecutive calls that go into one entry of the log. */
+interface Part extends Load {
+  /** The offset after its last call. */
+  readonly end: number;
+}
+
+/** @returns the time that the service is expected to need for the call at this offset, in ns; 0 if it has no price. */
+export function priceAt({ traits, prices }: ServiceLink, bytes: Uint8Array, offset: number, end: number): number {
+  const kind = traits.hasTypedCalls ? callKind(bytes, offset, end) : undefined;
+  return kind === undefined ? 0 : (prices.get(kind) ?? UNKNOWN_PRICE_NS);
+}
+
+export class BatchSplitter {
+  readonly #dependencies: SessionDependencies;
+  readonly #serviceLink: ServiceLink;
+  readonly #fairness: Fairness;
+  readonly #writer = new BatchWriter();
+
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, fairness: Fairness) {
+    this.#dependencies = dependencies;
+    this.#serviceLink = serviceLink;
+    this.#fairness = fairness;
+  }
+
+  /** Appends as much of the message as the session's turn allows. @returns whether all of it is in the log. */
+  append(session: Session, arrival: Arrival): boolean {
+    while (!this.#fairness.turns.staysHeld(session) && this.#appendPart(session, arrival)) {
+      if (session.restCount === 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Appends the whole message, or the next calls of a batch. @returns false if it has to wait. */
+  #appendPart(session: Session, arrival: Arrival): boolean {
+    const { turns } = this.#fairness;
+    const { clusterSessionId, buffer, offset, length } = arrival;
+    const { bytes } = buffer;
+    const end = offset + length;
+    const isBegun = session.restCount > 0;
+    const count =
+      session.restCount || (this.#serviceLink.traits.hasTypedCalls ? batchCallCount(bytes, offset, end) : 0);
+    const start = offset + (isBegun ? session.restOffset : count > 0 ? batchHeaderLength(bytes, offset) : 0);
+    const part =
+      count > 1
+        ? this.#nextPart(session, bytes, start, end, count)
+        : { callCount: 1, pricedNs: priceAt(this.#serviceLink, bytes, start, end), length: end - start, end };
+    if (!turns.mayAdmit(session, part)) {
+      return false;
+    }
+    const isWhole = !isBegun && part.end >= end;
+    const payload = isWhole ? arrival : this.#writer.write(bytes.subarray(start, part.end), part.callCount);
+    const position = appendToLog(this.#dependencies, clusterSessionId, payload);
+    if (position === undefined) {
+      return turns.hold(session);
+    }
+    session.restCount = part.end < end ? count - part.callCount : 0;
+    session.restOffset = part.end - offset;
+    session.caller.onAppended(part.length + ENTRY_OVERHEAD_LENGTH);
+    this.#fairness.onAdmitted(session, part, 'log', position, true);
+    return true;
+  }
+
+  /** A malformed call stays in one part with all the bytes after it. The service then refuses that part. */
+  #nextPart(session: Session, bytes: Uint8Array, start: number, end: number, count: number): Part {
+    const maxCount = Math.min(count, this.#fairness.turns.windowOf(session), MAX_PART_NS / Math.max(session.callNs, 1));
+    let callCount = 0;
+    let pricedNs = 0;
+    let position = start;
+    do {
+      const priceNs = priceAt(this.#serviceLink, bytes, position, end);
+      if (callCount > 0 && pricedNs + priceNs > MAX_PART_NS) {
+        break;
+      }
+      pricedNs += priceNs;
+      position = ++callCount === count ? end : callEnd(bytes, position, end);
+    } while (callCount + 1 <= maxCount && position < end);
+    return { callCount, pricedNs, length: position - start, end: position };
+  }
+}
