@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a list
+ * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a batch
  * begin, and their names. This is all that the consensus module knows of that format; `envelope.ts` of
  * `@aeron/services` has the rest. The bytes come from clients, and can be anything.
  */
@@ -9,12 +9,10 @@ import { fnv1a } from './replicated-hashes.ts';
 /** `envelope.ts` has the same numbers. A test compares them. */
 const COMMAND_TYPE = 1;
 const QUERY_TYPE = 2;
-/** A longer list is invalid. */
+/** A longer batch is invalid. */
 const MAX_COMMAND_COUNT = 1000;
-/** The most that `putListHeader` writes. */
+/** The most that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
-/** The kind of a request that runs no handler, such as a read of events. */
-export const NO_KIND = 0;
 /** The kind of a message that has no readable name. */
 const ODD_KIND = -1;
 /** The fields between the type and the name. */
@@ -53,12 +51,12 @@ export function skipPackedValues(bytes: Uint8Array, offset: number, end: number,
 }
 
 /** @returns 0 unless an array begins with this marker. */
-export function arrayHeaderLength(marker = 0): number {
+function arrayHeaderLength(marker = 0): number {
   return marker >= 0x90 && marker < 0xa0 ? 1 : marker === 0xdc ? 3 : marker === 0xdd ? 5 : 0;
 }
 
-/** @returns the number of commands in a list; 0 for any other message. */
-export function listCount(bytes: Uint8Array, offset: number, end: number): number {
+/** @returns the number of calls in a batch; 0 for any other message. */
+export function batchCallCount(bytes: Uint8Array, offset: number, end: number): number {
   const length = arrayHeaderLength(bytes[offset]);
   if (length === 0 || offset + length >= end || arrayHeaderLength(bytes[offset + length]) === 0) {
     return 0;
@@ -70,8 +68,18 @@ export function listCount(bytes: Uint8Array, offset: number, end: number): numbe
   return count <= MAX_COMMAND_COUNT ? count : 0;
 }
 
-/** It takes the shortest form, so a part of a list is never longer than the list. @returns the length. */
-export function putListHeader(bytes: Uint8Array, count: number): number {
+/** @returns the number of bytes before the first call of the batch at this offset. */
+export function batchHeaderLength(bytes: Uint8Array, offset: number): number {
+  return arrayHeaderLength(bytes[offset]);
+}
+
+/** @returns the offset after the call that begins at `offset`; `end` if the call is malformed. */
+export function callEnd(bytes: Uint8Array, offset: number, end: number): number {
+  return Math.min(skipPackedValues(bytes, offset, end, 1), end);
+}
+
+/** Writes the shortest form, so that a part of a batch is never longer than the batch. @returns the length. */
+export function putBatchHeader(bytes: Uint8Array, count: number): number {
   if (count < 16) {
     bytes[0] = 0x90 + count;
     return 1;
@@ -82,15 +90,18 @@ export function putListHeader(bytes: Uint8Array, count: number): number {
   return MAX_LIST_HEADER_LENGTH;
 }
 
-/** The kind of the request that begins at the offset. */
-export function kindAt(bytes: Uint8Array, offset: number, end: number): number {
+/**
+ * @returns the key under which a service reports the price of the call at this offset; undefined if the call runs no
+ * handler, such as a read of events.
+ */
+export function callKind(bytes: Uint8Array, offset: number, end: number): number | undefined {
   const typeOffset = offset + arrayHeaderLength(bytes[offset]);
   const type = bytes[typeOffset] as number;
   if (typeOffset === offset || typeOffset >= end || type >= 0x80) {
     return ODD_KIND;
   }
   if (type !== COMMAND_TYPE && type !== QUERY_TYPE) {
-    return NO_KIND;
+    return undefined;
   }
   let position = skipPackedValues(
     bytes,

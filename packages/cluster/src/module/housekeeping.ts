@@ -119,8 +119,8 @@ export class Housekeeping {
   #reportStatus(nowNs: number): void {
     const { reserve, state, status, view, watch } = this.#parts;
     const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
-    const facts = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
-    this.#dependencies.submit(watch.status(nowNs, facts));
+    const info = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, diskLevel: reserve.ownLevel };
+    this.#dependencies.submit(watch.status(nowNs, info));
     this.hasHeardClient = false;
     status.showStates();
     status.showPauses(nowNs, watch);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { kindAt, kindOf, listCount, NO_KIND, putListHeader, skipPackedValues } from '@aeron/base/internal';
+import { batchCallCount, callKind, kindOf, putBatchHeader, skipPackedValues } from '@aeron/base/internal';
 import { encode } from './encoding.ts';
 import { COMMAND, MAX_LIST_COUNT, QUERY, requestFields } from './envelope.ts';
 
 const bytesOf = (value: unknown): Uint8Array => encode(value).slice();
-const kindIn = (bytes: Uint8Array): number => kindAt(bytes, 0, bytes.length);
+const kindIn = (bytes: Uint8Array) => callKind(bytes, 0, bytes.length);
 
 it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands and queries: %#', (name) => {
   const call = { id: 70_000, name, traceparent: undefined, input: 'x' };
@@ -24,15 +24,15 @@ it('gives no known kind to a call that is cut off or oddly encoded', () => {
     Uint8Array.of(0x93, 0xcc, ...whole.subarray(1)),
     ...Array.from(whole, (_, end) => whole.subarray(0, end)),
   ];
-  expect(odd.filter((bytes) => kindIn(bytes) >= 0)).toEqual([]);
-  expect(kindIn(bytesOf([5, 1]))).toBe(NO_KIND);
+  expect(odd.filter((bytes) => (kindIn(bytes) ?? 0) >= 0)).toEqual([]);
+  expect(kindIn(bytesOf([5, 1]))).toBeUndefined();
 });
 
 it.each([1, 15, 16, MAX_LIST_COUNT])('counts a list of %d commands, and writes the same header', (count) => {
   const list = bytesOf(Array(count).fill([1, 'x']));
   const header = new Uint8Array(3);
-  const length = putListHeader(header, count);
-  expect(listCount(list, 0, list.length)).toBe(count);
+  const length = putBatchHeader(header, count);
+  expect(batchCallCount(list, 0, list.length)).toBe(count);
   expect(header.subarray(0, length)).toEqual(list.subarray(0, length));
   expect(skipPackedValues(list, length, list.length, count)).toBe(list.length);
   expect(skipPackedValues(list, length, list.length - 1, count)).toBeGreaterThanOrEqual(list.length);
@@ -42,6 +42,6 @@ it.each([[[1, [1]]], [[]], ['text'], [Array(MAX_LIST_COUNT + 1).fill([])]])(
   'takes no other message for a list: %#',
   (message) => {
     const bytes = bytesOf(message);
-    expect(listCount(bytes, 0, bytes.length)).toBe(0);
+    expect(batchCallCount(bytes, 0, bytes.length)).toBe(0);
   },
 );

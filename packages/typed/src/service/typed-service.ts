@@ -4,7 +4,7 @@
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 import { directorySettings, type Engine } from '@aeron/cluster/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import { listCount, resolveSettings, settingsTable } from '@aeron/core/internal';
+import { batchCallCount, resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
   type Definition,
   decode,
@@ -175,6 +175,6 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void
 
 /** @returns undefined for an invalid message. In a long list, one valid command could take much junk into the log. */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
-  const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && listCount(bytes, offset, offset + length) > 1;
+  const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
   return isLongList || length > MAX_MESSAGE_LENGTH ? undefined : decode(bytes.subarray(offset, offset + length));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the facts kept here.
+ * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the information kept here.
  *
  * A member with an empty directory may have belonged to a cluster that still runs, and must not bootstrap a second one.
  * So it first listens for such a cluster, and withholds its disk id meanwhile. See ADR 181.
@@ -8,7 +8,7 @@
 
 import type { DiskQuery } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory, mayFound, type StartFacts } from '../../consensus/plan-start.ts';
+import { awaitsHistory, mayFound, type StartInfo } from '../../consensus/plan-start.ts';
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -66,8 +66,10 @@ export class ClusterBootstrap {
     return mayFound(record) ? record.diskId : 0;
   }
 
-  /** The facts by which `planStart` decides whether this member bootstraps a cluster, and with which history id. */
-  facts(): Pick<StartFacts, 'askingIds' | 'randomId' | 'hasListened'> {
+  /**
+   * The information by which `planStart` decides whether this member bootstraps a cluster, and with which history id.
+   */
+  info(): Pick<StartInfo, 'askingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
     const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
     return {

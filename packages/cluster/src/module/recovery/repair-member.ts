@@ -119,10 +119,10 @@ export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCa
   }
 }
 
-export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, facts: string): ConfigurationError {
+export function noSourceError({ config }: ModuleDependencies, cause: RepairCause, details: string): ConfigurationError {
   const { isForeign, reason } = cause;
   const code = reason === NO_LOG_REASON ? 'NO_LOG' : 'NO_SOURCE';
   return isFileDamage(reason)
     ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
-    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${facts}`), config.clusterDirectoryName);
+    : refusalError(refuse(isForeign ? 'OTHER_LOG' : code, `${reason};${details}`), config.clusterDirectoryName);
 }

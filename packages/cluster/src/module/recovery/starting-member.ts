@@ -11,13 +11,7 @@ import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY, type Survey } from '../../consensus/plan-rejoin.ts';
-import {
-  awaitsHistory,
-  planStart,
-  type StartFacts,
-  type StartPlan,
-  type StartRow,
-} from '../../consensus/plan-start.ts';
+import { awaitsHistory, planStart, type StartInfo, type StartPlan, type StartRow } from '../../consensus/plan-start.ts';
 import { refusalError } from '../../consensus/refusals.ts';
 import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { InboxHandlers } from '../peers/member-inbox.ts';
@@ -128,12 +122,12 @@ export class StartingMember {
    * @param missing what is missing on the disk; undefined if the member keeps its disk.
    * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
    */
-  decide(survey: Survey<DiskReport>, missing: StartFacts['lack']): Decision | undefined {
+  decide(survey: Survey<DiskReport>, missing: StartInfo['lack']): Decision | undefined {
     const { config, memberFiles, roster } = this.#disk;
     const plan = planStart({
       ...memberFiles.record,
       ...survey,
-      ...this.#bootstrap.facts(),
+      ...this.#bootstrap.info(),
       memberId: roster.memberId,
       configuration: roster.configuration,
       lack: missing,

@@ -50,8 +50,8 @@ export class WaitReporter {
       const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
       onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
     } else if (awaitsHistory(memberFiles.record)) {
-      const facts = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
-      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${facts}`;
+      const details = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
+      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
       onError(
         new AeronError('CLUSTER', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`, { category: 'WARN' }),
       );

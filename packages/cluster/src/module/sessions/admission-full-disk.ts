@@ -4,12 +4,14 @@
  * enter the log. A batch that it accepts is validated again call by call. Otherwise one acceptable call could take all
  * the others into the log.
  */
+
+import { batchCallCount, batchHeaderLength, callEnd } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Session } from './admission-accounts.ts';
 import type { Fairness } from './admission-fairness.ts';
 import type { Validation } from './admission-validation.ts';
 import { type Arrival, appendToLog } from './arrival.ts';
-import { BatchWriter, batchCallCount, batchHeaderLength, callEnd } from './batch-framing.ts';
+import { BatchWriter } from './batch-splitter.ts';
 
 export class FullDiskAdmission {
   readonly #dependencies: SessionDependencies;

@@ -3,14 +3,22 @@
  * Appends messages to the log when it is their session's turn. It splits a long or costly batch into several entries,
  * so that the calls of other sessions can run in between.
  */
-import { NS_PER_MS } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  batchCallCount,
+  batchHeaderLength,
+  callEnd,
+  callKind,
+  MAX_LIST_HEADER_LENGTH,
+  NS_PER_MS,
+  putBatchHeader,
+} from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Session } from './admission-accounts.ts';
 import type { Fairness } from './admission-fairness.ts';
-import { type Arrival, appendToLog } from './arrival.ts';
-import { BatchWriter, batchCallCount, batchHeaderLength, callEnd, callKind } from './batch-framing.ts';
+import { type Arrival, appendToLog, type Payload } from './arrival.ts';
 import type { Load } from './turns.ts';
 
 /** The price of a call that the service has never run. */
@@ -97,5 +105,20 @@ export class BatchSplitter {
       position = ++callCount === count ? end : callEnd(bytes, position, end);
     } while (callCount + 1 <= maxCount && position < end);
     return { callCount, pricedNs, length: position - start, end: position };
+  }
+}
+
+/** Builds a smaller batch from consecutive calls of another one. */
+export class BatchWriter {
+  #buffer = AtomicBuffer.allocate(1024);
+
+  /** The result is valid until the next `write`. */
+  write(calls: Uint8Array, callCount: number): Payload {
+    if (MAX_LIST_HEADER_LENGTH + calls.length > this.#buffer.capacity) {
+      this.#buffer = AtomicBuffer.allocate(MAX_LIST_HEADER_LENGTH + calls.length);
+    }
+    const headerLength = putBatchHeader(this.#buffer.bytes, callCount);
+    this.#buffer.bytes.set(calls, headerLength);
+    return { buffer: this.#buffer, offset: 0, length: headerLength + calls.length };
   }
 }
