@@ -12,7 +12,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { NodeClock } from '../../packages/core/src/platform/node/clock.ts';
 import { DgramTransport } from '../../packages/core/src/platform/node/datagram/choose-transport.ts';
 import { chooseMapper } from '../../packages/core/src/platform/node/mapping/choose-mapper.ts';
-import type { DatagramSocket, FileMapper } from '../../packages/core/src/platform/ports.ts';
+import type { DatagramSocket, FileMapper } from '../../packages/core/src/platform/platform.ts';
 import { measure } from './micro.ts';
 
 const MIB = 1024 * 1024;

@@ -72,7 +72,7 @@ describe('tidy', () => {
     ['a.ts', 'const wiring = {};', 'dependencies'],
     ['a.ts', 'interface LogContext {}', 'Dependencies'],
     ['a.ts', 'type Services = Pick<A, B>;', 'Dependencies'],
-    ['a.ts', 'interface SinkPorts {}', 'Dependencies'],
+    ['a.ts', 'interface SinkPlatform {}', 'Dependencies'],
   ])('names the standard word for a retired one: %s %s', (name, body, standard) => {
     expect(tidy([parseSource(`packages/core/src/${name}`, LICENCE + body)])).toMatchObject([
       { rule: 'words', message: expect.stringContaining(standard) },
@@ -83,7 +83,7 @@ describe('tidy', () => {
     'closeAll(outdoors, dutyCycle, Object.seal(a));',
     'stepDownIfStalled(member);',
     'interface ThreadContext {}',
-    "type Ports = Pick<Platform, 'clock'>;",
+    "type ToolPlatform = Pick<Platform, 'clock'>;",
   ])('accepts what only looks like a retired word: %s', (body) => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual([]);
   });

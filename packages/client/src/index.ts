@@ -69,4 +69,4 @@ export {
   DriverTimeoutError,
   RegistrationError,
 } from './waiting/client-errors.ts';
-export type { WaitOptions } from './waiting/ports.ts';
+export type { WaitOptions } from './waiting/resource-conductor.ts';

@@ -24,6 +24,6 @@ export {
 export { MessageReader, type ReadMode } from './subscription/message-reader.ts';
 export { DriverShutdownError } from './waiting/client-errors.ts';
 export { delay } from './waiting/delay.ts';
-export * from './waiting/ports.ts';
+export * from './waiting/resource-conductor.ts';
 export { WakeSource } from './waiting/wait-schedule.ts';
 export { Waiter } from './waiting/waiter.ts';

@@ -92,7 +92,7 @@ export * from './platform/node/native/bind-koffi.ts';
 export * from './platform/node/node-platform.ts';
 export * from './platform/node/threads.ts';
 export { nodeThreadContext } from './platform/node/threads.ts';
-export * from './platform/ports.ts';
+export * from './platform/platform.ts';
 export * from './platform/time-units.ts';
 export { elapsedNs } from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';

@@ -170,7 +170,7 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   await stage.stopArchive();
   const yes = async () => true;
   await compact({
-    ports: stage.platform(),
+    platform: stage.platform(),
     directory: ARCHIVE_DIRECTORY,
     print: () => undefined,
     confirm: yes,

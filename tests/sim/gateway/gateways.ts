@@ -14,8 +14,8 @@ import {
   type ServiceCalls,
   type Shape,
 } from '@aeron/services/internal';
-import type { Connection } from '@aeron/typed/gateway/relay/ports';
 import { Relay } from '@aeron/typed/gateway/relay/relay';
+import type { Connection } from '@aeron/typed/gateway/relay/relay-dependencies';
 import { GatewayUpstream } from '@aeron/typed/launcher/gateway-upstream';
 
 const CONNECT_TIMEOUT_MS = 60_000;

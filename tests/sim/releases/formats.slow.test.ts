@@ -80,7 +80,7 @@ it('the page has each format with its version, and this test each one with a sta
 it('each file has a stamp, and a newer one stops members and tools before they write', () =>
   run(1, async (cluster) => {
     const node = await cluster.awaitLeader();
-    const ports = cluster.world.platform(HOST);
+    const platform = cluster.world.platform(HOST);
     await useEverything(cluster, 'first');
     await cluster.snapshot();
     await tool(cluster, HOST, BACKUP, 'backup', `${HOST}:9003`);
@@ -88,7 +88,7 @@ it('each file has a stamp, and a newer one stops members and tools before they w
 
     const isStamped = (path: string): boolean => {
       const format = ALL.find(({ fileName }) => fileName?.test(basename(path)));
-      return format !== undefined && Buffer.from(ports.files.read(path)).indexOf(stampsOf(format)) === 0;
+      return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(stampsOf(format)) === 0;
     };
     const own = node.disk.files().filter((path) => !OF_REFERENCE.test(basename(path)) && !COVERED.test(path));
     expect(own).toEqual(expect.arrayContaining(['/data/archive/0.commit', `${BACKUP}/points/00000001.point`]));
@@ -102,7 +102,7 @@ it('each file has a stamp, and a newer one stops members and tools before they w
         for (const words of [['repair', BACKUP], ['invalidate-latest-snapshot']]) {
           await expect(tool(cluster, HOST, '/data/cluster', ...words)).rejects.toThrow(text);
         }
-        const call = { ports, directory: '/data/archive', print: () => undefined, confirm: async () => true };
+        const call = { platform, directory: '/data/archive', print: () => undefined, confirm: async () => true };
         for (const name of row[1].startsWith(call.directory) ? ['verify', 'compact', 'migrate'] : []) {
           await expect(async () => COMMANDS[name]?.run(call as never, [], {} as never)).rejects.toThrow(text);
         }
@@ -116,7 +116,7 @@ it('each file has a stamp, and a newer one stops members and tools before they w
       });
     }
     await withNewer(cluster, CHECKPOINT_ROW, (text) =>
-      expect(() => new CheckpointFile(ports, '/data', 'billing').load()).toThrow(text),
+      expect(() => new CheckpointFile(platform, '/data', 'billing').load()).toThrow(text),
     );
 
     // A snapshot that another member has supplied has no stamp in the record.

@@ -53,7 +53,7 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
     };
   };
   wrapCopies(wrap);
-  wrapPorts(wrap);
+  wrapPlatform(wrap);
 
   // The handlers of a poll are our code, so only the simulation's own copies are hidden.
   const { poll } = SimulatedSocket.prototype;
@@ -125,7 +125,7 @@ function wrapCopies(wrap: Wrap): void {
   syncBuiltinESMExports();
 }
 
-function wrapPorts(wrap: Wrap): void {
+function wrapPlatform(wrap: Wrap): void {
   const fileCall = { systemCalls: 1, fileCalls: 1 };
   let hasWrappedFiles = false;
   wrap(SimulatedFiles.prototype, 'open', (_, file) => {

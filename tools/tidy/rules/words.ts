@@ -19,9 +19,9 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\bfacts\b/, 'info, or details'],
 ];
 
-/** `Ports` is left for an alias that picks ports to the operating system. */
+/** A type that picks parts of the `Platform` ends in `Platform`. */
 const RETIRED_SUFFIX =
-  /^(?:export )?(?:(?:interface|class|type) (\w*(?:Services|Parts|Context))|interface (\w*Ports))\b/;
+  /^(?:export )?(?:(?:interface|class|type) (\w*(?:Services|Parts|Context))|(?:interface|type) (\w*(?<!And)Ports?))\b/;
 
 /** These types are not records of dependencies. */
 const OTHER_MEANINGS = new Set([
@@ -33,6 +33,7 @@ const OTHER_MEANINGS = new Set([
   'SimulatedThreadContext',
   'MessageParts',
   'TerminateServices', // an effect on the services of a cluster
+  'ReplyPort', // a UDP port
 ]);
 
 export const words: Rule = (files) =>

@@ -59,17 +59,17 @@ void runProgram(
     run: async (call) => {
       const [directory = '', name = '', ...args] = call.arguments;
       const options = call.resolve();
-      const ports = nodePlatform();
-      const path = ports.files.canonical(directory);
+      const platform = nodePlatform();
+      const path = platform.files.canonical(directory);
       const command = findCommand(COMMANDS, name, args);
-      if (ports.files.kind(path) !== 'directory') {
+      if (platform.files.kind(path) !== 'directory') {
         throw new AeronError('FILE_ACCESS', `there is no such archive directory: path=${path}`);
       }
       // With --json, standard output has nothing but the results.
       const ask = (question: string) =>
         answer(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
       const toolCall: ArchiveToolCall = {
-        ports,
+        platform,
         directory: path,
         print: call.print,
         confirm: async (question) => options.yes || (await ask(`${question} (type yes)`)) === 'yes',

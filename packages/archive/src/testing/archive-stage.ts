@@ -150,7 +150,7 @@ export class ArchiveStage {
     faults.failNext({ pathIncludes: ARCHIVE_DIRECTORY, after: callCount, count: Number.MAX_SAFE_INTEGER }, 'EIO');
   }
 
-  /** The ports of a new process on the host of the archive. */
+  /** The platform of a new process on the host of the archive. */
   platform(): SimulatedPlatform {
     return this.world.platform(HOST);
   }

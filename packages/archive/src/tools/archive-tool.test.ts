@@ -78,7 +78,7 @@ function record(length: number, isStopped = true): number {
 async function run(command: string, options: Partial<ArchiveToolOptions> = {}): Promise<unknown> {
   const [name = '', ...args] = command.split(' ');
   const call: ArchiveToolCall = {
-    ports: platform,
+    platform,
     directory: DIRECTORY,
     print: (line) => void output.push(...line.split('\n')),
     confirm: async () => {

@@ -36,13 +36,13 @@ export interface CatalogView {
 }
 
 /** @throws AeronError FILE_ACCESS if there is no catalog. */
-export function readCatalog({ ports, directory }: ArchiveToolCall): CatalogView {
+export function readCatalog({ platform, directory }: ArchiveToolCall): CatalogView {
   const path = `${directory}/${CATALOG_FILE_NAME}`;
-  if (ports.files.kind(path) !== 'file') {
+  if (platform.files.kind(path) !== 'file') {
     throw new AeronError('FILE_ACCESS', `not an archive directory: there is no ${path}`);
   }
-  refuseNewerFiles(ports.files, directory);
-  const content = new AtomicBuffer(ports.files.read(path));
+  refuseNewerFiles(platform.files, directory);
+  const content = new AtomicBuffer(platform.files.read(path));
   const { entries: found, problems } = scanCatalog(content);
   const recordings = found.map(({ offset }) => readEntry(content, offset));
   const entries = new Map(
@@ -72,7 +72,7 @@ export function changeCatalog<T>(
 ): T {
   readCatalog(call);
   const config = { archiveDirectoryName: call.directory, catalogCapacity, catalogFileSyncLevel: 1 };
-  const catalog = new Catalog(config, { files: call.ports.files, checksum });
+  const catalog = new Catalog(config, { files: call.platform.files, checksum });
   try {
     restoreCatalog(catalog, segmentsOf(call), call.print);
     return change(catalog);

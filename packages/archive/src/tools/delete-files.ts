@@ -16,7 +16,7 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
     return;
   }
   await whileStopped(call, () => {
-    const names = call.ports.files.list(call.directory);
+    const names = call.platform.files.list(call.directory);
     changeCatalog(call, (catalog) => {
       const removed = catalog.entries.filter(
         ({ recordingId }) => catalog.describe(recordingId)?.state !== RecordingState.VALID,
@@ -76,9 +76,9 @@ function isFileOf(recordingId: number, name: string): boolean {
   return isSegment || name === timeIndexFileName(recordingId);
 }
 
-function deleteFiles({ ports, directory, print }: ArchiveToolCall, names: readonly string[]): void {
+function deleteFiles({ platform, directory, print }: ArchiveToolCall, names: readonly string[]): void {
   for (const name of names) {
-    ports.files.deleteFile(`${directory}/${name}`);
+    platform.files.deleteFile(`${directory}/${name}`);
     print(`deleted ${name}`, { deletedFile: name });
   }
 }

@@ -40,7 +40,7 @@ export function descriptorInfo(recording: RecordingDescriptor): object {
 /** Prints who owns the directory, and the length of the catalog. */
 export function printArchive(call: ArchiveToolCall): void {
   const { markFile, header } = readOwner(call);
-  const now = localTime(call.ports.clock.epochMs()).slice(11);
+  const now = localTime(call.platform.clock.epochMs()).slice(11);
   const { capacity } = readCatalog(call);
   const lines = [
     `INFO: mark file exists: ${markFile}`,
@@ -141,7 +141,7 @@ export function printErrors(call: ArchiveToolCall): void {
     component: 'ARCHIVE',
     errors: distinctErrors(errorLog),
   });
-  const file = call.ports.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
+  const file = call.platform.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
   try {
     const driverLog = new CncFile(file).errorLog;
     call.print(`Aeron driver error log (directory: ${header.aeronDirectory}):\n${formatErrorLog(driverLog).text}`, {

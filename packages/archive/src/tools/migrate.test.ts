@@ -65,10 +65,12 @@ function writeDirectory(majorVersion: number, files: readonly (readonly [id: num
 }
 
 function run(isDryRun = false): Promise<void> {
-  const ports = platform;
   const confirm = async () => true;
   const print = (line: string) => void output.push(...line.split('\n'));
-  return migrate({ ports, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false }, { isDryRun });
+  return migrate(
+    { platform, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false },
+    { isDryRun },
+  );
 }
 
 const contentOf = (name: string): string => new TextDecoder().decode(platform.files.read(`${DIRECTORY}/${name}`));

@@ -81,21 +81,21 @@ function forEachStep(call: ArchiveToolCall, onStep: (fromVersion: number, step: 
 }
 
 function take(call: ArchiveToolCall, from: number, { version, newPosition, convertsCatalog }: MigrationStep): void {
-  const { ports, directory } = call;
+  const { platform, directory } = call;
   const journal = `${directory}/migration-${from}-to-${version}.dat`;
-  const isInterrupted = ports.files.kind(journal) === 'file';
+  const isInterrupted = platform.files.kind(journal) === 'file';
   const renames = isInterrupted ? readJournal(call, journal) : planRenames(call, newPosition);
   if (!isInterrupted) {
-    replaceFile(ports.files, journal, encodeStampedJson(FORMATS.migration, renames));
+    replaceFile(platform.files, journal, encodeStampedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
     // The names after it are free, so a target that exists is the renamed file.
-    if (ports.files.kind(`${directory}/${target}`) === 'none') {
-      ports.files.rename(`${directory}/${source}`, `${directory}/${target}`);
+    if (platform.files.kind(`${directory}/${target}`) === 'none') {
+      platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       call.print(`renamed ${source} to ${target}`);
     }
   }
-  ports.files.syncDirectory(directory);
+  platform.files.syncDirectory(directory);
   updateCatalog(call, version, convertsCatalog === true);
   writeMarkVersion(call, version);
 }
@@ -105,7 +105,7 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
   if (newPosition === undefined) {
     return [];
   }
-  const names = call.ports.files.list(call.directory);
+  const names = call.platform.files.list(call.directory);
   const renames = readCatalog(call).recordings.flatMap((recording) => {
     const pattern = new RegExp(`^${recording.recordingId}-(\\d+)\\.rec$`);
     const numbers = names.flatMap((name) => pattern.exec(name)?.[1] ?? []).map(Number);
@@ -131,8 +131,8 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
 }
 
 /** @throws AeronError FILE_ACCESS for the empty journal of the reference, which does not say what is left to do. */
-function readJournal({ ports }: ArchiveToolCall, journal: string): readonly Rename[] {
-  const renames = decodeStampedJson(FORMATS.migration, ports.files.read(journal), journal) as readonly Rename[];
+function readJournal({ platform }: ArchiveToolCall, journal: string): readonly Rename[] {
+  const renames = decodeStampedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
   try {
     for (const [from, to] of renames) {
       if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {
@@ -148,26 +148,26 @@ function readJournal({ ports }: ArchiveToolCall, journal: string): readonly Rena
 
 function updateCatalog(call: ArchiveToolCall, version: number, isConverted: boolean): void {
   const path = `${call.directory}/${CATALOG_FILE_NAME}`;
-  const content = new AtomicBuffer(call.ports.files.read(path));
+  const content = new AtomicBuffer(call.platform.files.read(path));
   if (content.getInt32(CATALOG_HEADER_VERSION_OFFSET) >= version) {
     return; // before it was interrupted
   }
   const updated = isConverted ? convertOldCatalog(content) : content;
   updated.putInt32(CATALOG_HEADER_VERSION_OFFSET, version);
-  replaceFile(call.ports.files, path, updated.bytes);
+  replaceFile(call.platform.files, path, updated.bytes);
 }
 
 function readMarkVersion(call: ArchiveToolCall): number {
-  const content = new AtomicBuffer(call.ports.files.read(markFilePath(call)));
+  const content = new AtomicBuffer(call.platform.files.read(markFilePath(call)));
   return content.getInt32(existingLayout(content).version);
 }
 
 function writeMarkVersion(call: ArchiveToolCall, version: number): void {
   const path = markFilePath(call);
-  const content = new AtomicBuffer(call.ports.files.read(path));
+  const content = new AtomicBuffer(call.platform.files.read(path));
   const { version: offset } = existingLayout(content);
   content.putInt32(offset, version);
-  const file = call.ports.files.open(path, 'read-write');
+  const file = call.platform.files.open(path, 'read-write');
   try {
     file.write(offset, content.bytes, offset, Int32Array.BYTES_PER_ELEMENT);
     file.sync();

@@ -52,11 +52,11 @@ export async function retain(call: ArchiveToolCall, options: RetainOptions): Pro
 }
 
 function plan(
-  { ports, directory }: ArchiveToolCall,
+  { platform, directory }: ArchiveToolCall,
   descriptors: readonly RecordingDescriptor[],
   limits: RetentionLimits,
 ): readonly RetentionCut[] {
-  const store = segmentsOf({ ports, directory });
+  const store = segmentsOf({ platform, directory });
   const segments = store.list();
   const recordings = descriptors
     .filter((each) => each.state === RecordingState.VALID && descriptorProblem(each) === undefined)
@@ -66,12 +66,12 @@ function plan(
         store.modifiedMs(recordingId, basePosition),
       );
     });
-  return planRetention(recordings, limits, ports.clock.epochMs());
+  return planRetention(recordings, limits, platform.clock.epochMs());
 }
 
 /** The catalog first: files that no recording needs do no harm if this is interrupted. */
 function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
-  const { files } = call.ports;
+  const { files } = call.platform;
   changeCatalog(call, (catalog) => {
     for (const { recordingId, newStartPosition } of cuts) {
       catalog.update(

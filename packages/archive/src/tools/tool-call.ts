@@ -17,7 +17,7 @@ import { SegmentStore } from '../storage/segment-store.ts';
 
 /** The directory that a tool works on, and its dialogue with the user. */
 export interface ArchiveToolCall {
-  readonly ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
+  readonly platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
   readonly directory: string;
   /** Takes each result: as a text for people, and as details for programs unless it is a mere remark. */
@@ -38,8 +38,8 @@ export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
 }
 
-export function segmentsOf({ ports, directory }: Pick<ArchiveToolCall, 'ports' | 'directory'>): SegmentStore {
-  return new SegmentStore(ports.files, directory);
+export function segmentsOf({ platform, directory }: Pick<ArchiveToolCall, 'platform' | 'directory'>): SegmentStore {
+  return new SegmentStore(platform.files, directory);
 }
 
 // Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running
@@ -52,13 +52,13 @@ export interface ArchiveOwner {
 }
 
 /** Path of the mark file, which need not be in the archive directory. */
-export function markFilePath({ ports, directory }: ArchiveToolCall): string {
-  return `${findMarkDirectory(ports.files, `${directory}/${MARK_LINK_NAME}`, directory)}/${MARK_FILE_NAME}`;
+export function markFilePath({ platform, directory }: ArchiveToolCall): string {
+  return `${findMarkDirectory(platform.files, `${directory}/${MARK_LINK_NAME}`, directory)}/${MARK_FILE_NAME}`;
 }
 
 /** @throws AeronError FILE_ACCESS if no archive has run in the directory. */
 export function readOwner(call: ArchiveToolCall): ArchiveOwner {
-  const { files } = call.ports;
+  const { files } = call.platform;
   const markFile = markFilePath(call);
   if (files.kind(markFile) !== 'file') {
     throw new AeronError('FILE_ACCESS', `no archive has run in this directory: there is no ${markFile}`);
@@ -88,7 +88,7 @@ export function isArchiveRunning(call: ArchiveToolCall): boolean {
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */
 export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Promise<T>): Promise<T> {
-  refuseNewerFiles(call.ports.files, call.directory);
+  refuseNewerFiles(call.platform.files, call.directory);
   const unlock = lockDirectory(call);
   if (unlock === undefined && !call.isForced) {
     const path = markFilePath(call);
@@ -106,5 +106,5 @@ export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Prom
 
 /** @returns what unlocks it again; undefined if an archive is running. */
 function lockDirectory(call: ArchiveToolCall): (() => void) | undefined {
-  return lockUnusedMarkFile(call.ports, markFilePath(call), existingLayout);
+  return lockUnusedMarkFile(call.platform, markFilePath(call), existingLayout);
 }

@@ -75,7 +75,7 @@ class Verifier {
     }
     const computed = await this.#computeStopPosition(recording);
     if (computed !== stopPosition) {
-      this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.ports.clock.epochMs() });
+      this.#change(recordingId, { stopPosition: computed, stopTimestamp: this.#call.platform.clock.epochMs() });
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
       this.#change(recordingId, { state: RecordingState.VALID });
@@ -180,7 +180,7 @@ class Verifier {
 
 /** Ids of recordings whose description does not have the checksum that is stored with it. */
 function findCorrupt(call: ArchiveToolCall, checksum: Checksum): number[] {
-  const content = new AtomicBuffer(call.ports.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
+  const content = new AtomicBuffer(call.platform.files.read(`${call.directory}/${CATALOG_FILE_NAME}`));
   const { entries } = readCatalog(call);
   return scanCatalog(content)
     .entries.filter(({ recordingId, offset, length }) => {

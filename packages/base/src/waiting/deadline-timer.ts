@@ -11,18 +11,18 @@ interface TimerDependencies {
 }
 
 export class DeadlineTimer {
-  readonly #ports: TimerDependencies;
+  readonly #dependencies: TimerDependencies;
   readonly #onDue: () => void;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #keepAlive = false;
   #handle: unknown;
 
   /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
-  constructor(ports: TimerDependencies, expire: (nowNs: number) => void) {
-    this.#ports = ports;
+  constructor(dependencies: TimerDependencies, expire: (nowNs: number) => void) {
+    this.#dependencies = dependencies;
     this.#onDue = () => {
       this.clear();
-      expire(ports.clock.nanoTime());
+      expire(dependencies.clock.nanoTime());
     };
   }
 
@@ -30,7 +30,7 @@ export class DeadlineTimer {
   cover(latestNs: number, keepAlive = false): void {
     if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#handle !== undefined)) {
       const deadlineNs = Math.min(latestNs, this.#deadlineNs);
-      const { clock, scheduler } = this.#ports;
+      const { clock, scheduler } = this.#dependencies;
       const delayMs = Math.ceil((deadlineNs - clock.nanoTime()) / NS_PER_MS);
       this.clear();
       this.#deadlineNs = deadlineNs;
@@ -40,7 +40,7 @@ export class DeadlineTimer {
   }
 
   clear(): void {
-    this.#ports.scheduler.cancel(this.#handle);
+    this.#dependencies.scheduler.cancel(this.#handle);
     this.#handle = undefined;
     this.#deadlineNs = Number.POSITIVE_INFINITY;
   }

@@ -52,7 +52,7 @@ export function historyChangedError(historyId: string | undefined, lastHistoryId
   return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${details}. It may lack what it has confirmed before`);
 }
 
-interface RequestPort<Outgoing, Incoming> {
+interface PendingRequestsDependencies<Outgoing, Incoming> {
   readonly clock: NanoClock;
   readonly keyOf: ((message: Incoming) => RequestKey | undefined) | undefined;
   readonly onError: (error: Error) => void;
@@ -71,7 +71,7 @@ interface RequestPort<Outgoing, Incoming> {
 export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** With an envelope, requests by key resolve with what it unpacks. */
   envelope: Envelope | undefined;
-  readonly #port: RequestPort<Outgoing, Incoming>;
+  readonly #dependencies: PendingRequestsDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<PendingRequest>;
   readonly #unsent = new RequestList();
   readonly #sentWithPredicate = new RequestList();
@@ -90,14 +90,14 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   /** Whether a microtask will send. Items that are added until then share a message. */
   #isCollecting = false;
 
-  constructor(port: RequestPort<Outgoing, Incoming>) {
-    this.#port = port;
+  constructor(dependencies: PendingRequestsDependencies<Outgoing, Incoming>) {
+    this.#dependencies = dependencies;
     this.#calls = new PendingCalls({
-      clock: port.clock,
+      clock: dependencies.clock,
       timeoutError: ({ timeoutMs }) =>
         new AeronError(
           'TIMEOUT',
-          `timed out waiting for the answer of the cluster: timeoutMs=${Math.ceil(timeoutMs)}${port.obstacle()}`,
+          `timed out waiting for the answer of the cluster: timeoutMs=${Math.ceil(timeoutMs)}${dependencies.obstacle()}`,
         ),
       extend: (request) => {
         if (request.isPatient) {
@@ -108,7 +108,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
         request.list?.remove(request);
         this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
         if (this.#keyedCount === 0) {
-          port.onIdle?.();
+          dependencies.onIdle?.();
         }
       },
     });
@@ -145,7 +145,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
       }
       const request = new PendingRequest(message, match, limits, resolve, reject);
       request.sequence = this.#nextSequence++;
-      request.deadlineNs = this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      request.deadlineNs = this.#dependencies.clock.nanoTime() + timeoutMs * NS_PER_MS;
       this.#calls.add(request);
       this.#unsent.push(request);
       if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
@@ -165,7 +165,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
   poll(): number {
     if (this.#answeredSequence < this.#nextSequence && this.#calls.size > 0) {
-      this.#progress.note(this.#port.clock.nanoTime(), this.#answeredSequence);
+      this.#progress.note(this.#dependencies.clock.nanoTime(), this.#answeredSequence);
     }
     this.#answeredSequence = Number.POSITIVE_INFINITY;
     this.#calls.expire();
@@ -186,7 +186,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   repeat(): void {
     for (const request of this.#calls.all()) {
       const waitedNs =
-        this.#port.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
+        this.#dependencies.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
       if (request.isQuery && !request.waitsForNews && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
@@ -228,7 +228,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
       throw new AeronError('INVALID_ARGUMENT', `expected a key, or a function that finds the answer: match=${key}`);
     }
-    if (this.#port.keyOf === undefined && this.envelope === undefined) {
+    if (this.#dependencies.keyOf === undefined && this.envelope === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `a request by key needs the option keyOf of connect: key=${key}`);
     }
     if (this.#calls.get(key) !== undefined) {
@@ -250,7 +250,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
         if (this.envelope !== undefined && (message as Uint8Array).length > this.envelope.maxListLength) {
           this.#checkLength((message as Uint8Array).length);
         }
-        if (this.#port.offer(message as Outgoing, first.isQuery) < 0) {
+        if (this.#dependencies.offer(message as Outgoing, first.isQuery) < 0) {
           break;
         }
         count += requests.length;
@@ -266,7 +266,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
 
   /** The leader would close the session, and leave the outcome unknown. */
   #checkLength(length: number): void {
-    const maxLength = this.#port.maxLength();
+    const maxLength = this.#dependencies.maxLength();
     if (maxLength !== undefined && length > maxLength) {
       const problem = `the message is too long for this cluster: length=${length} maxLength=${maxLength}`;
       const reason = 'The limit is an eighth of the term length, which is shorter where shared memory is small';
@@ -280,7 +280,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     } else {
       request.list?.remove(request);
     }
-    request.sentAtNs = request.isQuery ? this.#port.clock.nanoTime() : 0;
+    request.sentAtNs = request.isQuery ? this.#dependencies.clock.nanoTime() : 0;
     request.onSent?.();
   };
 
@@ -305,10 +305,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     }
     try {
       this.envelope?.unpack(message.data, this.#onAnswer);
-      const key = this.#port.keyOf?.(message);
+      const key = this.#dependencies.keyOf?.(message);
       return key === undefined ? undefined : this.#calls.get(key);
     } catch (error) {
-      this.#port.onError(toError(error));
+      this.#dependencies.onError(toError(error));
       return undefined;
     }
   }

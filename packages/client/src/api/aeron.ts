@@ -30,7 +30,7 @@ import { ConcurrentPublication } from '../publication/concurrent-publication.ts'
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { checkCounter, checkInt32, checkStream, idOf, int64Of } from '../waiting/arguments.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { FeedMessage } from './feed.ts';
 import { FeedPublisher, type FeedStreams, readFeed } from './feed.ts';

@@ -10,7 +10,7 @@ import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Header } from '../subscription/header.ts';
 import { copyMessage, type Message } from '../subscription/message.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import { withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';

@@ -15,7 +15,7 @@ import type { Polling } from '../subscription/polling.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';
 

@@ -11,7 +11,7 @@ import { MessageIterator } from '../subscription/message-iterator.ts';
 import { MessageReader } from '../subscription/message-reader.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { delay } from '../waiting/delay.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';
 import { memoryOfResponse, WaitingResponses } from './waiting-responses.ts';
@@ -82,7 +82,7 @@ export class Responder {
         return readableImages();
       },
     });
-    this.#requests = new MessageIterator(subscription, conductor.port, reader, { copy: true });
+    this.#requests = new MessageIterator(subscription, conductor.facade, reader, { copy: true });
     this.finished = this.#run().finally(() => this.close());
     this.finished.catch((error) => error === conductor.closeReason || conductor.callbacks.reportError(error));
   }

@@ -4,7 +4,7 @@
 import type { ImageHandlers } from '../conductor/registrations.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 
 export interface StreamOpener {
   addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication>;

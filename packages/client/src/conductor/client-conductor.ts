@@ -42,6 +42,7 @@ import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
 import type { ClientConfig } from './client-options.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { ConductorFacade } from './conductor-facade.ts';
 import type { DriverConnection } from './connect.ts';
 import { Counter } from './counter.ts';
 import { Deliveries } from './deliveries.ts';
@@ -52,7 +53,6 @@ import { Liveness } from './liveness.ts';
 import { LogBuffersRegistry } from './log-buffers-registry.ts';
 import { Registrations } from './registrations.ts';
 import { ResourceMap } from './resource-map.ts';
-import { ResourcePort } from './resource-port.ts';
 
 /** A client that closes because of an error unmaps its memory this much later, so that other code can notice. */
 const TERMINATION_LINGER_MS = 16;
@@ -75,7 +75,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly closed: Promise<void>;
   readonly #eventsWatch: Watch;
   readonly #cnc: CncFile;
-  readonly port: ResourcePort;
+  readonly facade: ConductorFacade;
   readonly #adapter: DriverEventsAdapter;
   readonly #liveness: Liveness;
   readonly #wake: () => void;
@@ -111,10 +111,10 @@ export class ClientConductor implements Agent, ConductorDependencies {
     const isDriverGone = () =>
       this.closeReason !== undefined || this.proxy.driverHeartbeatMs < 0 || hasDriverProcessEnded(cnc, platform.host);
     this.deliveries = new Deliveries(this, isDriverGone);
-    this.port = new ResourcePort(this);
-    this.registrations = new Registrations(this, this.port);
+    this.facade = new ConductorFacade(this);
+    this.registrations = new Registrations(this, this.facade);
     const receiver = new CopyBroadcastReceiver(new BroadcastReceiver(cnc.toClients));
-    this.#adapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.port));
+    this.#adapter = new DriverEventsAdapter(receiver, new DriverEventsHandler(this, this.facade));
     this.#liveness = new Liveness(config, this.proxy, this.counters, cnc);
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
@@ -276,7 +276,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
         if (commands.find(resource.registrationId) === undefined) {
           callbacks.diagnostics.onSubscription('remove', resource);
         }
-        this.port.closeSubscription(resource, lingerNs);
+        this.facade.closeSubscription(resource, lingerNs);
       } else if (resource instanceof Publication) {
         this.deliveries.onClose(resource);
         resource.closeLocally();

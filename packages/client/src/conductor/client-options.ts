@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The options of `Aeron.connect`: the settings of client-settings.ts, plus handlers, strategies and ports. They are
- * resolved once and then frozen.
+ * The options of `Aeron.connect`: the settings of client-settings.ts, plus handlers, strategies and the platform. They
+ * are resolved once and then frozen.
  */
 
 import { defaultAeronDirectory, type PublicationErrorFrame } from '@aeron/codecs/internal';

@@ -3,7 +3,7 @@
 
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
-import type { DeliveryPort, Publication } from '../publication/publication.ts';
+import type { DeliveryConductor, Publication } from '../publication/publication.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { ClientConfig } from './client-options.ts';
@@ -23,7 +23,7 @@ export interface ConductorDependencies {
   readonly resources: ResourceMap;
   readonly logs: LogBuffersRegistry;
   readonly closeReason: Error | undefined;
-  readonly deliveries: DeliveryPort & {
+  readonly deliveries: DeliveryConductor & {
     include(publication: Publication): void;
     onClose(publication: Publication): void;
   };

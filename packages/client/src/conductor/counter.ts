@@ -12,7 +12,7 @@ import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
 
 /** What a counter needs of the conductor. */
-export interface CounterPort {
+export interface CounterConductor {
   /** Forgets the counter. The driver frees it if the client owns it. */
   releaseCounter(counter: Counter): void;
 }
@@ -23,7 +23,7 @@ export interface CounterOwnership {
   readonly correlationId: number;
   /** Whether closing the counter frees it. False for static counters. */
   readonly isClientOwned: boolean;
-  readonly conductor: CounterPort;
+  readonly conductor: CounterConductor;
 }
 
 /** A counter in shared memory that this client can write. @source aeron-client/Counter */
@@ -41,7 +41,7 @@ export class Counter {
   readonly isClientOwned: boolean;
   readonly #counters: CountersReader;
   readonly #value: AtomicCounter;
-  readonly #conductor: CounterPort | undefined;
+  readonly #conductor: CounterConductor | undefined;
   #isClosed = false;
 
   /**

@@ -9,7 +9,7 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 

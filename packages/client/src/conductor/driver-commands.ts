@@ -17,7 +17,7 @@ import type { Subscription } from '../subscription/subscription.ts';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
-import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitOptions } from '../waiting/resource-conductor.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { ClientConfig } from './client-options.ts';
 import type { Counter } from './counter.ts';

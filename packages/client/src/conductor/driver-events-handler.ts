@@ -20,18 +20,18 @@ import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { ChannelEndpointError, ClientTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { ConductorFacade } from './conductor-facade.ts';
 import { Counter } from './counter.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
 import { BLOCKED_ADVICE } from './liveness.ts';
-import type { ResourcePort } from './resource-port.ts';
 
 export class DriverEventsHandler implements EventHandlers {
   readonly #conductor: ConductorDependencies;
-  readonly #port: ResourcePort;
+  readonly #facade: ConductorFacade;
 
-  constructor(conductor: ConductorDependencies, port: ResourcePort) {
+  constructor(conductor: ConductorDependencies, facade: ConductorFacade) {
     this.#conductor = conductor;
-    this.#port = port;
+    this.#facade = facade;
   }
 
   ON_ERROR({ offendingCommandCorrelationId, errorCode, message }: EventFlyweights['ON_ERROR']): void {
@@ -59,7 +59,7 @@ export class DriverEventsHandler implements EventHandlers {
     const { correlationId, registrationId } = event;
     if (correlationId !== registrationId) {
       const ids = `correlationId=${correlationId} registrationId=${registrationId}`;
-      this.#port.reportError(new AeronError('CONTROL_PROTOCOL', `exclusive publication has a shared log: ${ids}`));
+      this.#facade.reportError(new AeronError('CONTROL_PROTOCOL', `exclusive publication has a shared log: ${ids}`));
     }
     this.#openPublication(command, event, (parameters) => new ExclusivePublication(parameters));
   }
@@ -90,7 +90,7 @@ export class DriverEventsHandler implements EventHandlers {
     const subscription = resources.find(subscriptionRegistrationId, Subscription);
     const image = subscription?.removeImage(correlationId);
     if (subscription !== undefined && image !== undefined) {
-      const deadlineNs = this.#port.clock.nanoTime() + config.settings.resourceLingerDurationNs;
+      const deadlineNs = this.#facade.clock.nanoTime() + config.settings.resourceLingerDurationNs;
       logs.release(correlationId, image.logBuffers, deadlineNs);
       callbacks.onImage('unavailable', subscription, image);
     }
@@ -160,7 +160,7 @@ export class DriverEventsHandler implements EventHandlers {
     try {
       const publication = logs.acquire(registrationId, event.logFileName, command.channel, (logBuffers) =>
         create({
-          conductor: this.#port,
+          conductor: this.#facade,
           channel: command.channel,
           streamId: event.streamId,
           sessionId: event.sessionId,
@@ -194,7 +194,7 @@ export class DriverEventsHandler implements EventHandlers {
       (logBuffers) =>
         new Image({
           subscription,
-          conductor: this.#port,
+          conductor: this.#facade,
           sessionId: event.sessionId,
           counterValues: counters.valuesBuffer,
           subscriberPositionId: event.subscriberPositionId,
@@ -210,7 +210,7 @@ export class DriverEventsHandler implements EventHandlers {
     const { counters, resources, callbacks } = this.#conductor;
     const { correlationId } = command;
     try {
-      const counter = new Counter(counters, counterId, { correlationId, isClientOwned, conductor: this.#port });
+      const counter = new Counter(counters, counterId, { correlationId, isClientOwned, conductor: this.#facade });
       resources.set(correlationId, counter);
       callbacks.diagnostics.onCounter('add', counter);
       command.waiter?.resolve(counter);
@@ -229,7 +229,7 @@ export class DriverEventsHandler implements EventHandlers {
     const subscription = resources.find(command.correlationId, Subscription);
     if (subscription !== undefined && command.name === 'ADD_SUBSCRIPTION') {
       resources.delete(command.correlationId, subscription);
-      this.#port.closeSubscription(subscription, config.settings.resourceLingerDurationNs);
+      this.#facade.closeSubscription(subscription, config.settings.resourceLingerDurationNs);
     }
     if (command.waiter !== undefined) {
       command.waiter.reject(reason);

@@ -12,11 +12,11 @@ import {
   type UnavailableImageHandler,
 } from '../subscription/subscription.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { ConductorFacade } from './conductor-facade.ts';
 import { Counter } from './counter.ts';
 import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';
-import type { ResourcePort } from './resource-port.ts';
 
 /** Image handlers of one subscription. If left out, the handlers of the client's options are used; null means none. */
 export interface ImageHandlers {
@@ -26,11 +26,11 @@ export interface ImageHandlers {
 
 export class Registrations {
   readonly #conductor: ConductorDependencies;
-  readonly #port: ResourcePort;
+  readonly #facade: ConductorFacade;
 
-  constructor(conductor: ConductorDependencies, port: ResourcePort) {
+  constructor(conductor: ConductorDependencies, facade: ConductorFacade) {
     this.#conductor = conductor;
-    this.#port = port;
+    this.#facade = facade;
   }
 
   /**
@@ -40,7 +40,7 @@ export class Registrations {
   openSubscription(registrationId: number, channel: string, streamId: number, handlers: ImageHandlers): void {
     const { config, resources } = this.#conductor;
     const subscription = new Subscription({
-      conductor: this.#port,
+      conductor: this.#facade,
       channel,
       streamId,
       registrationId,
@@ -83,7 +83,7 @@ export class Registrations {
     }
     const publication = this.#conductor.resources.findOnly(registrationId, Publication);
     if (publication !== undefined) {
-      this.#port.removePublication(publication);
+      this.#facade.removePublication(publication);
     } else if (this.#cancel(registrationId, ['ADD_PUBLICATION', 'ADD_EXCLUSIVE_PUBLICATION'])) {
       this.#conductor.commands.send('REMOVE_PUBLICATION', { registrationId, revokeFlag: false }, true);
     }
@@ -97,7 +97,7 @@ export class Registrations {
     const subscription = this.#conductor.resources.findOnly(registrationId, Subscription);
     if (subscription !== undefined) {
       const wasPending = this.#cancel(registrationId, ['ADD_SUBSCRIPTION']);
-      this.#port.removeSubscription(subscription, wasPending);
+      this.#facade.removeSubscription(subscription, wasPending);
       this.#conductor.callbacks.flush();
     }
   }
@@ -110,7 +110,7 @@ export class Registrations {
     const counter = this.#conductor.resources.findOnly(registrationId, Counter);
     if (counter !== undefined) {
       counter.closeLocally();
-      this.#port.removeCounter(counter);
+      this.#facade.removeCounter(counter);
     } else if (this.#cancel(registrationId, ['ADD_COUNTER'])) {
       this.#conductor.commands.send('REMOVE_COUNTER', { registrationId }, true);
     } else {
@@ -132,7 +132,7 @@ export class Registrations {
       } else if (name === 'ADD_SUBSCRIPTION') {
         const subscription = resources.find(correlationId, Subscription);
         if (subscription !== undefined) {
-          this.#port.removeSubscription(subscription, true);
+          this.#facade.removeSubscription(subscription, true);
         }
       }
     } catch (error) {

@@ -10,7 +10,7 @@ import { AeronError } from '@aeron/core';
 import { DeadlineTimer, NS_PER_MS, onAbort } from '@aeron/core/internal';
 import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
-import type { ClientPort, WaitOptions } from '../waiting/ports.ts';
+import type { ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
@@ -41,7 +41,7 @@ export interface Offering {
   readonly streamId: number;
 }
 
-type OfferQueuePorts = Pick<ClientPort, 'clock' | 'scheduler' | 'closeReason'>;
+type OfferQueuePlatform = Pick<ResourceConductor, 'clock' | 'scheduler' | 'closeReason'>;
 
 interface Entry {
   readonly sequence: number;
@@ -58,7 +58,7 @@ interface Entry {
 
 export class OfferQueue {
   readonly #publication: Offering;
-  readonly #conductor: OfferQueuePorts;
+  readonly #conductor: OfferQueuePlatform;
   readonly #entries: Entry[] = [];
   readonly #batch: DirectBufferVector[] = [];
   readonly #onTurn = (): void => this.#run();
@@ -67,7 +67,7 @@ export class OfferQueue {
   #nextSequence = 0;
 
   /** @param window is notified when an offer may succeed. */
-  constructor(publication: Offering, conductor: OfferQueuePorts, window: WakeSource) {
+  constructor(publication: Offering, conductor: OfferQueuePlatform, window: WakeSource) {
     this.#waiter = new Waiter(window, { eagerTurns: EAGER_ATTEMPTS });
     this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
     this.#publication = publication;

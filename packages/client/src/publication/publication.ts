@@ -26,7 +26,7 @@ import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
 import type { Turns } from '@aeron/core/internal';
 import { NO_WAIT_QUEUE, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
-import type { ClientPort, DestinationChange, WaitOptions } from '../waiting/ports.ts';
+import type { DestinationChange, ResourceConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
@@ -38,15 +38,15 @@ import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
 
 /** See conductor/deliveries.ts. */
-export interface DeliveryPort {
+export interface DeliveryConductor {
   readonly ended: Promise<unknown> | undefined;
   flush(publication: Publication, options: WaitOptions): Promise<void>;
   awaitOffers(publication: Publication): Promise<void> | undefined;
 }
 
 /** What a publication needs of its client. */
-export interface PublicationPort extends ClientPort {
-  readonly deliveries: DeliveryPort;
+export interface PublicationConductor extends ResourceConductor {
+  readonly deliveries: DeliveryConductor;
   /**
    * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op
    * when it is closed already.
@@ -58,7 +58,7 @@ export interface PublicationPort extends ClientPort {
 
 /** The parameters of a new publication. */
 export interface PublicationParameters {
-  readonly conductor: PublicationPort;
+  readonly conductor: PublicationConductor;
   readonly channel: string;
   readonly streamId: number;
   readonly sessionId: number;
@@ -107,7 +107,7 @@ export abstract class Publication {
   readonly turns: Turns;
 
   /** @internal */
-  protected readonly conductor: PublicationPort;
+  protected readonly conductor: PublicationConductor;
   /** @internal */
   protected readonly log: PublicationLog;
   /** @internal */

@@ -25,7 +25,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type WaitQueue, type Watch } from '@aeron/core/internal';
-import type { ImagePort, WaitOptions } from '../waiting/ports.ts';
+import type { ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 
 /** The `Subscription` of an image, without the members that read from it. */
@@ -51,7 +51,7 @@ export interface ImageSubscription {
 /** The parameters of a new image. */
 export interface ImageParameters {
   readonly subscription: ImageSubscription;
-  readonly conductor: ImagePort;
+  readonly conductor: ImageConductor;
   readonly sessionId: number;
   /** The values of all counters. */
   readonly counterValues: AtomicBuffer;
@@ -103,7 +103,7 @@ export abstract class ImageState {
   protected readonly counterOffset: number = 0;
   /** @internal */
   protected closed = false;
-  readonly #conductor: ImagePort;
+  readonly #conductor: ImageConductor;
   #finalPosition = 0;
   #finalEndOfStreamPosition = INT64_MAX_AS_NUMBER;
   #wasRevoked = false;

@@ -518,7 +518,7 @@ describe('Image life cycle', () => {
     log.append();
     image.poll(IGNORE, 1);
     await image.reject('no room');
-    expect(fixture.port.calls).toEqual([['rejectImage', image.correlationId, 32, 'no room', undefined]]);
+    expect(fixture.conductor.calls).toEqual([['rejectImage', image.correlationId, 32, 'no room', undefined]]);
     image.closeLocally();
     await expect(image.reject('late')).rejects.toMatchObject({ code: 'CLOSED' });
   });
@@ -527,7 +527,7 @@ describe('Image life cycle', () => {
     const fixture = new SubscriptionFixture('aeron-spy:aeron:udp?endpoint=localhost:40456');
     const { image } = fixture.addImage();
     await expect(image.reject('spy')).rejects.toMatchObject({ code: 'AERON' });
-    expect(fixture.port.calls).toEqual([]);
+    expect(fixture.conductor.calls).toEqual([]);
   });
 
   it('rejects a position counter outside the counters buffer', () => {

@@ -246,7 +246,7 @@ describe('Subscription.messages', () => {
     [
       'the client',
       (fixture: SubscriptionFixture) => {
-        fixture.port.isClosed = true;
+        fixture.conductor.isClosed = true;
       },
     ],
   ])('ends when %s closes', async (_name, close) => {

@@ -9,7 +9,7 @@
 import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '@aeron/core/internal';
-import type { ClientPort } from '../waiting/ports.ts';
+import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { Image } from './image.ts';
 import type { Message } from './message.ts';
@@ -53,7 +53,7 @@ const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined 
 /** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
 export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
   readonly #subscription: IteratedSubscription;
-  readonly #conductor: ClientPort;
+  readonly #conductor: ResourceConductor;
   readonly #reader: MessageReader;
   readonly #mode: ReadMode;
   readonly #waiter: Waiter;
@@ -72,7 +72,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /** @internal */
   constructor(
     subscription: IteratedSubscription,
-    conductor: ClientPort,
+    conductor: ResourceConductor,
     reader: MessageReader,
     options: MessagesOptions = {},
   ) {
@@ -286,7 +286,7 @@ export interface BatchesOptions {
 /** @internal For `Subscription.batches`. */
 export async function* messageBatches(
   subscription: IteratedSubscription,
-  conductor: ClientPort,
+  conductor: ResourceConductor,
   reader: MessageReader,
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
 ): AsyncGenerator<Message[], undefined> {

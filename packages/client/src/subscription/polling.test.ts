@@ -101,7 +101,7 @@ describe('Subscription.startPolling', () => {
     const polling = fixture.subscription.startPolling(() => undefined);
     await fixture.loop.turn();
     if (what === 'client') {
-      fixture.port.isClosed = true;
+      fixture.conductor.isClosed = true;
     } else {
       fixture.subscription.close();
     }
@@ -138,7 +138,7 @@ describe('Subscription.startPolling', () => {
     });
     await fixture.loop.turn();
     await expect(polling.finished).rejects.toBe(failure);
-    expect(fixture.port.reported).toEqual([failure]);
+    expect(fixture.conductor.reported).toEqual([failure]);
     expect(polling.isRunning).toBe(false);
     expect(fixture.loop.pendingCount).toBe(0);
   });
@@ -157,6 +157,6 @@ describe('Subscription.startPolling', () => {
     });
     await fixture.loop.turn();
     await polling.finished;
-    expect(fixture.port.reported).toEqual([failure]);
+    expect(fixture.conductor.reported).toEqual([failure]);
   });
 });

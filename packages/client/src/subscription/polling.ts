@@ -5,7 +5,7 @@
  */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '@aeron/core/internal';
-import type { ClientPort } from '../waiting/ports.ts';
+import type { ResourceConductor } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { FragmentHandler } from './handlers.ts';
@@ -42,7 +42,7 @@ export class Polling {
    */
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;
-  readonly #conductor: ClientPort;
+  readonly #conductor: ResourceConductor;
   readonly #handler: FragmentHandler;
   readonly #fragmentLimit: number;
   readonly #waiter: Waiter;
@@ -53,7 +53,12 @@ export class Polling {
   #isRunning = true;
 
   /** @internal */
-  constructor(pollable: Pollable, conductor: ClientPort, handler: FragmentHandler, options: PollingOptions = {}) {
+  constructor(
+    pollable: Pollable,
+    conductor: ResourceConductor,
+    handler: FragmentHandler,
+    options: PollingOptions = {},
+  ) {
     this.#pollable = pollable;
     this.#conductor = conductor;
     this.#handler = handler;

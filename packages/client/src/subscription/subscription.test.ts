@@ -118,7 +118,7 @@ describe('Subscription life cycle', () => {
     subscription.close();
     subscription[Symbol.dispose]();
     await subscription[Symbol.asyncDispose]();
-    expect(fixture.port.calls).toEqual([['releaseSubscription', 42, 2]]);
+    expect(fixture.conductor.calls).toEqual([['releaseSubscription', 42, 2]]);
     expect(subscription.isClosed).toBe(true);
     expect(images.map((image) => image.isClosed)).toEqual([true, true]);
     expect([subscription.imageCount, subscription.isConnected, subscription.channelStatus]).toEqual([0, false, -1]);
@@ -136,16 +136,16 @@ describe('Subscription life cycle', () => {
     expect(() => subscription.asyncAddDestination('aeron:ipc')).toThrow('registrationId=42');
     expect(() => subscription.asyncRemoveDestination('aeron:ipc')).toThrow('registrationId=42');
     expect(() => subscription.startPolling(() => undefined)).toThrow('registrationId=42');
-    expect(fixture.port.calls).toHaveLength(1);
+    expect(fixture.conductor.calls).toHaveLength(1);
   });
 
   it('forwards destinations to the client', async () => {
-    const { port, subscription } = new SubscriptionFixture();
+    const { conductor, subscription } = new SubscriptionFixture();
     expect(await subscription.addDestination('aeron:udp?endpoint=a:1', { timeoutMs: 5 })).toBe(77);
     await subscription.removeDestination('aeron:udp?endpoint=a:1');
     expect(subscription.asyncAddDestination('b')).toBe(78);
     expect(subscription.asyncRemoveDestination('b')).toBe(78);
-    expect(port.calls).toEqual([
+    expect(conductor.calls).toEqual([
       ['changeDestination', 'ADD_RCV_DESTINATION', 42, 'aeron:udp?endpoint=a:1', { timeoutMs: 5 }],
       ['changeDestination', 'REMOVE_RCV_DESTINATION', 42, 'aeron:udp?endpoint=a:1', undefined],
       ['asyncChangeDestination', 'ADD_RCV_DESTINATION', 42, 'b'],
@@ -162,17 +162,17 @@ describe('Subscription life cycle', () => {
 
 describe('Subscription channel', () => {
   it('has the status and addresses of its endpoint', () => {
-    const { port, subscription } = new SubscriptionFixture('aeron:udp?endpoint=localhost:0');
+    const { conductor, subscription } = new SubscriptionFixture('aeron:udp?endpoint=localhost:0');
     subscription.onReady(5);
-    port.status = 0;
-    port.addresses = ['127.0.0.1:4711'];
+    conductor.status = 0;
+    conductor.addresses = ['127.0.0.1:4711'];
     expect([subscription.channelStatusId, subscription.channelStatus]).toEqual([5, 0]);
     expect(subscription.localSocketAddresses).toEqual([]);
     expect(subscription.resolvedEndpoint).toBeUndefined();
-    port.status = 1;
+    conductor.status = 1;
     expect(subscription.localSocketAddresses).toEqual(['127.0.0.1:4711']);
     expect(subscription.resolvedEndpoint).toBe('127.0.0.1:4711');
-    port.addresses = ['127.0.0.1:1'];
+    conductor.addresses = ['127.0.0.1:1'];
     expect(subscription.resolvedEndpoint).toBe('127.0.0.1:4711');
   });
 
@@ -188,10 +188,10 @@ describe('Subscription channel', () => {
   });
 
   it('replaces a wildcard port by the bound one', () => {
-    const { port, subscription } = new SubscriptionFixture('aeron:udp?endpoint=localhost:0|reliable=false');
+    const { conductor, subscription } = new SubscriptionFixture('aeron:udp?endpoint=localhost:0|reliable=false');
     subscription.onReady(5);
     expect(subscription.tryResolveChannelEndpointPort()).toBeUndefined();
-    port.addresses = ['127.0.0.1:4711'];
+    conductor.addresses = ['127.0.0.1:4711'];
     const resolved = subscription.tryResolveChannelEndpointPort();
     expect(resolved).toContain('endpoint=localhost:4711');
     expect(resolved).toContain('reliable=false');
@@ -211,7 +211,7 @@ describe('Subscription.waitForImage', () => {
   it('services the client until the image arrives', async () => {
     const fixture = new SubscriptionFixture();
     let rounds = 0;
-    fixture.port.onService = () => {
+    fixture.conductor.onService = () => {
       if (++rounds === 3) {
         fixture.addImage({ sessionId: 9 });
       }
@@ -259,7 +259,7 @@ describe('Subscription.waitForImage', () => {
 });
 
 function closeClient(fixture: SubscriptionFixture): void {
-  fixture.port.isClosed = true;
+  fixture.conductor.isClosed = true;
 }
 
 it('Subscription.lag is the sum of its images', () => {

@@ -11,7 +11,7 @@
 import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { closedError } from '../waiting/client-guard.ts';
-import type { DestinationChange, ImagePort, WaitOptions } from '../waiting/ports.ts';
+import type { DestinationChange, ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { type EventWaitOptions, waitFor } from '../waiting/waiter.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
@@ -28,7 +28,7 @@ export type AvailableImageHandler = (image: Image) => void;
 export type UnavailableImageHandler = (image: Image) => void;
 
 /** What a subscription needs of its client. */
-export interface SubscriptionPort extends ImagePort {
+export interface SubscriptionConductor extends ImageConductor {
   /**
    * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends
    * REMOVE_SUBSCRIPTION without waiting for the answer. A no-op when it is closed already.
@@ -40,7 +40,7 @@ export interface SubscriptionPort extends ImagePort {
 
 /** The parameters of a new subscription. */
 export interface SubscriptionParameters {
-  readonly conductor: SubscriptionPort;
+  readonly conductor: SubscriptionConductor;
   readonly channel: string;
   readonly streamId: number;
   readonly registrationId: number;
@@ -69,7 +69,7 @@ export class Subscription {
   /** @internal Is notified when there may be something new to read. */
   readonly wakeSource: WakeSource;
 
-  readonly #conductor: SubscriptionPort;
+  readonly #conductor: SubscriptionConductor;
   #images: readonly Image[] = NO_IMAGES;
   #roundRobinIndex = 0;
   #isClosed = false;

@@ -6,7 +6,7 @@
 import { LogBufferType, putIsConnected } from '@aeron/codecs/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
-import type { Publication, PublicationParameters, PublicationPort } from '../publication/publication.ts';
+import type { Publication, PublicationConductor, PublicationParameters } from '../publication/publication.ts';
 import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Image } from '../subscription/image.ts';
 import { WaitSchedule } from '../waiting/wait-schedule.ts';
@@ -36,7 +36,7 @@ export class PublicationFixture {
   readonly image: Image;
   readonly released: Publication[] = [];
   readonly subscriptions = new SubscriptionFixture();
-  readonly #port: PublicationPort;
+  readonly #conductor: PublicationConductor;
   #cleanPosition: number;
 
   constructor(options: PublicationFixtureOptions = {}) {
@@ -44,7 +44,7 @@ export class PublicationFixture {
     this.log = new MemoryLog({ type, ...options });
     this.image = this.subscriptions.addImageOf(this.log);
     this.#cleanPosition = this.log.writePosition;
-    this.#port = this.#makePort();
+    this.#conductor = this.#makeConductor();
     this.limit = this.log.writePosition + this.log.termLength / 2;
   }
 
@@ -105,7 +105,7 @@ export class PublicationFixture {
 
   #parameters(): PublicationParameters {
     return {
-      conductor: this.#port,
+      conductor: this.#conductor,
       channel: 'aeron:ipc',
       streamId: this.log.streamId,
       sessionId: this.log.sessionId,
@@ -118,7 +118,7 @@ export class PublicationFixture {
     };
   }
 
-  #makePort(): PublicationPort {
+  #makeConductor(): PublicationConductor {
     const unused = (): never => {
       throw new Error('not used by these tests');
     };

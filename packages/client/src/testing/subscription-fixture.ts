@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: a subscription with images over logs in memory, and a port that records its calls. The test controls the
- * time and the turns of the event loop.
+ * For tests: a subscription with images over logs in memory, and a conductor that records its calls. The test controls
+ * the time and the turns of the event loop.
  */
 
 import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
 import { Image } from '../subscription/image.ts';
-import { Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
-import type { DestinationChange, WaitOptions } from '../waiting/ports.ts';
+import { Subscription, type SubscriptionConductor } from '../subscription/subscription.ts';
+import type { DestinationChange, WaitOptions } from '../waiting/resource-conductor.ts';
 import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 
@@ -82,7 +82,7 @@ export function settle(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-class RecordingPort implements SubscriptionPort {
+class FakeConductor implements SubscriptionConductor {
   isClosed = false;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -138,7 +138,7 @@ class RecordingPort implements SubscriptionPort {
 
 export class SubscriptionFixture {
   readonly loop = new ManualLoop();
-  readonly port: RecordingPort;
+  readonly conductor: FakeConductor;
   readonly counters = AtomicBuffer.allocate(COUNTERS_LENGTH);
   /** Errors that handlers have thrown. */
   readonly errors: Error[] = [];
@@ -149,9 +149,9 @@ export class SubscriptionFixture {
 
   /** @param platform used in place of `loop`, for measurements. */
   constructor(channel = 'aeron:ipc', platform?: { readonly clock: Clock; readonly scheduler: Scheduler }) {
-    this.port = new RecordingPort(platform?.clock ?? this.loop, platform?.scheduler ?? this.loop);
+    this.conductor = new FakeConductor(platform?.clock ?? this.loop, platform?.scheduler ?? this.loop);
     this.subscription = new Subscription({
-      conductor: this.port,
+      conductor: this.conductor,
       channel,
       streamId: 1001,
       registrationId: 42,
@@ -172,7 +172,7 @@ export class SubscriptionFixture {
     this.counters.putInt64Release(id * 128, log.writePosition);
     const image = new Image({
       subscription: this.subscription,
-      conductor: this.port,
+      conductor: this.conductor,
       sessionId: log.sessionId,
       counterValues: this.counters,
       subscriberPositionId: id,

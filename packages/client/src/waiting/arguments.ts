@@ -4,7 +4,7 @@
  * mistakes.
  */
 import { AeronError, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH, millisecondsOf } from '@aeron/core';
-import type { WaitOptions } from './ports.ts';
+import type { WaitOptions } from './resource-conductor.ts';
 
 /** @throws AeronError INVALID_ARGUMENT. */
 export function checkChannel(channel: unknown): asserts channel is string {

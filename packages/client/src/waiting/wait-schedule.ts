@@ -23,10 +23,10 @@ import {
 const SOURCE_STAGE = 0;
 export const WAITER_STAGE = 1;
 
-export type WaitPorts = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<Platform, 'wakePipes'>>;
+export type WaitPlatform = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<Platform, 'wakePipes'>>;
 
 export class WaitSchedule {
-  readonly ports: WaitPorts;
+  readonly platform: WaitPlatform;
   /** Undefined if the driver wakes nobody. */
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
@@ -52,15 +52,15 @@ export class WaitSchedule {
   /** Whether a listener of the application has cut the last pass short. */
   #hasThrown = false;
 
-  constructor(ports: WaitPorts, file?: WakeFile) {
-    const { clock, wakePipes } = ports;
-    this.ports = ports;
+  constructor(platform: WaitPlatform, file?: WakeFile) {
+    const { clock, wakePipes } = platform;
+    this.platform = platform;
     this.file = file;
-    this.turns = new Turns(ports);
+    this.turns = new Turns(platform);
     this.#watches.isArming = true;
     this.schedule = new Schedule({ clock, wakePipes, watches: this.#watches });
     this.schedule.onWake = () => this.#planNextPass();
-    this.#timer = new DeadlineTimer(ports, () => this.#runPass());
+    this.#timer = new DeadlineTimer(platform, () => this.#runPass());
     this.anything = new WakeSource(this);
   }
 
@@ -115,7 +115,7 @@ export class WaitSchedule {
   /** Makes a job due with the timer that fires after this many whole milliseconds. */
   visitAfter(job: Job, delayMs: number): void {
     // A timer can fire early. With the exact time, the job would then wait for one more timer.
-    job.wakeAt(this.ports.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
+    job.wakeAt(this.platform.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
   }
 
   /** Closes a job, and takes back the callbacks of the event loop that no other job needs. */
@@ -134,7 +134,7 @@ export class WaitSchedule {
   yieldCore(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
-      this.ports.wakePipes?.yieldCore();
+      this.platform.wakePipes?.yieldCore();
     }
   }
 
@@ -241,13 +241,13 @@ export class WaitSchedule {
     if (this.#turn === undefined || (keepAlive && !this.#isTurnHeld)) {
       this.#cancelTurn();
       this.#isTurnHeld = keepAlive;
-      this.#turn = this.ports.scheduler.soon(this.#onTurn, keepAlive);
+      this.#turn = this.platform.scheduler.soon(this.#onTurn, keepAlive);
     }
   }
 
   #cancelTurn(): void {
     if (this.#turn !== undefined) {
-      this.ports.scheduler.cancel(this.#turn);
+      this.platform.scheduler.cancel(this.#turn);
       this.#turn = undefined;
       this.#isTurnHeld = false;
     }

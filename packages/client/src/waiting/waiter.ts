@@ -19,7 +19,7 @@ import {
 } from '@aeron/core/internal';
 import { timeoutOf } from './arguments.ts';
 import { closedError } from './client-guard.ts';
-import type { ClientPort } from './ports.ts';
+import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
 /** Limit for strategies that never yield, such as busy spinning. */
@@ -83,7 +83,7 @@ export class Waiter {
   #isTurnOver = false;
 
   constructor(source: WakeSource, options: WaiterOptions = {}) {
-    const { clock } = source.waits.ports;
+    const { clock } = source.waits.platform;
     const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
     this.#source = source;
     this.#version = source.version;
@@ -396,7 +396,7 @@ export interface Awaited {
  * @returns the value. Rejects with the signal's reason, TIMEOUT, or CLOSED when the client closes.
  */
 export function waitFor<T>(
-  conductor: ClientPort,
+  conductor: ResourceConductor,
   { wakeSource, what, advice }: Awaited,
   probe: () => T | undefined,
   options: EventWaitOptions = {},

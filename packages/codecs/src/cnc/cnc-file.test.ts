@@ -21,9 +21,9 @@ const METADATA: CncMetadata = {
 const LENGTH = computeCncFileLength(METADATA, 4096);
 
 function newFile() {
-  const ports = new SimulatedWorld(1).platform('host');
-  const created = CncFile.create(ports.mapper.create(PATH, LENGTH, { sparse: false }), METADATA);
-  return { ports, created };
+  const platform = new SimulatedWorld(1).platform('host');
+  const created = CncFile.create(platform.mapper.create(PATH, LENGTH, { sparse: false }), METADATA);
+  return { platform, created };
 }
 
 function codeOf(work: () => unknown): string {
@@ -37,20 +37,20 @@ function codeOf(work: () => unknown): string {
 
 describe('the CnC file', () => {
   it('is reported as missing if a driver deletes it just now', () => {
-    const { ports } = newFile();
-    ports.process.host.disk.faults.failNext({ operation: 'stat', after: 1 }, 'ENOENT');
-    expect(codeOf(() => mapCncFile(ports, PATH))).toMatch(/^CNC_NOT_READY no CnC file/);
+    const { platform } = newFile();
+    platform.process.host.disk.faults.failNext({ operation: 'stat', after: 1 }, 'ENOENT');
+    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(/^CNC_NOT_READY no CnC file/);
   });
 
   it('can be created and read, section by section', () => {
-    const { ports, created } = newFile();
+    const { platform, created } = newFile();
     created.toDriver.putInt32(0, 1);
     created.toClients.putInt32(0, 2);
     created.countersMetadata.putInt32(0, 3);
     created.countersValues.putInt32(0, 4);
     created.errorLog.putInt32(0, 5);
     created.publishVersion();
-    const found = mapCncFile(ports, PATH);
+    const found = mapCncFile(platform, PATH);
     expect(found).toMatchObject({
       path: PATH,
       length: LENGTH,
@@ -67,13 +67,15 @@ describe('the CnC file', () => {
   });
 
   it('is not ready while it is missing, too short, or without version', () => {
-    const { ports } = newFile();
-    expect(codeOf(() => mapCncFile(ports, '/tmp/none/cnc.dat'))).toMatch(/^CNC_NOT_READY .*path=\/tmp\/none\/cnc.dat/);
-    ports.files.write('/tmp/empty.dat', new Uint8Array(0));
-    expect(codeOf(() => mapCncFile(ports, '/tmp/empty.dat'))).toMatch(/^CNC_NOT_READY .*length=0/);
-    ports.files.write('/tmp/short.dat', new Uint8Array(128));
-    expect(codeOf(() => mapCncFile(ports, '/tmp/short.dat'))).toMatch(/^CNC_NOT_READY .*length=128/);
-    expect(codeOf(() => mapCncFile(ports, PATH))).toMatch(/^CNC_NOT_READY .*not initialised/);
+    const { platform } = newFile();
+    expect(codeOf(() => mapCncFile(platform, '/tmp/none/cnc.dat'))).toMatch(
+      /^CNC_NOT_READY .*path=\/tmp\/none\/cnc.dat/,
+    );
+    platform.files.write('/tmp/empty.dat', new Uint8Array(0));
+    expect(codeOf(() => mapCncFile(platform, '/tmp/empty.dat'))).toMatch(/^CNC_NOT_READY .*length=0/);
+    platform.files.write('/tmp/short.dat', new Uint8Array(128));
+    expect(codeOf(() => mapCncFile(platform, '/tmp/short.dat'))).toMatch(/^CNC_NOT_READY .*length=128/);
+    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(/^CNC_NOT_READY .*not initialised/);
   });
 
   it.each([
@@ -82,43 +84,43 @@ describe('the CnC file', () => {
     ['an older minor version', 0x00000100, 'CNC_VERSION', 'nothing was thrown'],
     ['a newer minor version', 0x00000300, 'nothing was thrown', 'nothing was thrown'],
   ])('with %s is refused where it must be', (_name, version, forClient, forTool) => {
-    const { ports, created } = newFile();
+    const { platform, created } = newFile();
     created.publishVersion();
-    const raw = ports.mapper.map(PATH, { access: 'read-write' });
+    const raw = platform.mapper.map(PATH, { access: 'read-write' });
     new AtomicBuffer(raw.memory).putInt32(CNC_VERSION_OFFSET, version);
-    expect(codeOf(() => mapCncFile(ports, PATH))).toMatch(new RegExp(`^${forClient}`));
-    expect(codeOf(() => mapCncFile(ports, PATH, { acceptOlder: true }))).toMatch(new RegExp(`^${forTool}`));
+    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(new RegExp(`^${forClient}`));
+    expect(codeOf(() => mapCncFile(platform, PATH, { acceptOlder: true }))).toMatch(new RegExp(`^${forTool}`));
   });
 
   it('is corrupt when it is shorter than its sections', () => {
-    const { ports, created } = newFile();
+    const { platform, created } = newFile();
     created.publishVersion();
     created.sync();
-    ports.files.write('/tmp/cut.dat', ports.files.read(PATH).slice(0, LENGTH - 4096));
-    expect(codeOf(() => mapCncFile(ports, '/tmp/cut.dat'))).toMatch(/^CNC_CORRUPT .*truncated.*path=\/tmp\/cut.dat/);
+    platform.files.write('/tmp/cut.dat', platform.files.read(PATH).slice(0, LENGTH - 4096));
+    expect(codeOf(() => mapCncFile(platform, '/tmp/cut.dat'))).toMatch(/^CNC_CORRUPT .*truncated.*path=\/tmp\/cut.dat/);
   });
 
   it('reports field, value and file for an invalid length', () => {
-    const { ports, created } = newFile();
+    const { platform, created } = newFile();
     created.publishVersion();
-    const raw = ports.mapper.map(PATH, { access: 'read-write' });
+    const raw = platform.mapper.map(PATH, { access: 'read-write' });
     new AtomicBuffer(raw.memory).putInt32(CNC_TO_DRIVER_BUFFER_LENGTH_OFFSET, 5000);
-    expect(codeOf(() => mapCncFile(ports, PATH))).toMatch(/^CNC_CORRUPT .*toDriverBufferLength=5000.*path=\/tmp/);
+    expect(codeOf(() => mapCncFile(platform, PATH))).toMatch(/^CNC_CORRUPT .*toDriverBufferLength=5000.*path=\/tmp/);
   });
 
   it('with random metadata is either valid or rejected', () => {
-    const { ports, created } = newFile();
+    const { platform, created } = newFile();
     created.publishVersion();
     created.sync();
-    const content = ports.files.read(PATH).slice();
+    const content = platform.files.read(PATH).slice();
     const metadata = new AtomicBuffer(content);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 12 }), fc.integer(), (word, value) => {
         const before = metadata.getInt32(word * 4);
         metadata.putInt32(word * 4, value);
-        ports.files.write('/tmp/any.dat', content);
+        platform.files.write('/tmp/any.dat', content);
         metadata.putInt32(word * 4, before);
-        return /^(CNC_CORRUPT|nothing)/.test(codeOf(() => mapCncFile(ports, '/tmp/any.dat')));
+        return /^(CNC_CORRUPT|nothing)/.test(codeOf(() => mapCncFile(platform, '/tmp/any.dat')));
       }),
     );
   });

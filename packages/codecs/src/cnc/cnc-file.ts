@@ -155,18 +155,18 @@ export interface MapCncOptions {
  * @source aeron-client/CncFileDescriptor
  */
 export function mapCncFile(
-  ports: { readonly files: Files; readonly mapper: FileMapper },
+  platform: { readonly files: Files; readonly mapper: FileMapper },
   path: string,
   { access = 'read-write', acceptOlder = false }: MapCncOptions = {},
 ): CncFile {
-  const length = existingLength(ports.files, path);
+  const length = existingLength(platform.files, path);
   if (length === undefined) {
     throw new AeronError('CNC_NOT_READY', `no CnC file: path=${path}`);
   }
   if (length <= CNC_BLOCK_LENGTH) {
     throw new AeronError('CNC_NOT_READY', `CnC file is not initialised: path=${path} length=${length}`);
   }
-  const mapped = ports.mapper.map(path, { access });
+  const mapped = platform.mapper.map(path, { access });
   try {
     const version = cncVersionVolatile(startOf(mapped));
     if (version === 0) {

@@ -24,18 +24,18 @@ const TIMEOUT_MS = 1000;
 
 function newDirectory() {
   const world = new SimulatedWorld(7);
-  const ports = world.platform('host');
-  ports.files.createDirectories(DIRECTORY);
+  const platform = world.platform('host');
+  platform.files.createDirectories(DIRECTORY);
   const length = computeCncFileLength(METADATA, 4096);
-  const mapped = ports.mapper.create(cncFilePath(DIRECTORY), length, { sparse: false });
-  const cnc = CncFile.create(mapped, { ...METADATA, pid: ports.host.pid });
-  return { world, ports, cnc, ring: new ManyToOneRingBuffer(cnc.toDriver) };
+  const mapped = platform.mapper.create(cncFilePath(DIRECTORY), length, { sparse: false });
+  const cnc = CncFile.create(mapped, { ...METADATA, pid: platform.host.pid });
+  return { world, platform, cnc, ring: new ManyToOneRingBuffer(cnc.toDriver) };
 }
 
 describe('a driver', () => {
   it('is not active without a file', async () => {
-    const ports = new SimulatedWorld(7).platform('host');
-    await expect(isDriverActive(ports, DIRECTORY, TIMEOUT_MS)).resolves.toBe(false);
+    const platform = new SimulatedWorld(7).platform('host');
+    await expect(isDriverActive(platform, DIRECTORY, TIMEOUT_MS)).resolves.toBe(false);
   });
 
   it.each([
@@ -43,11 +43,11 @@ describe('a driver', () => {
     [TIMEOUT_MS, true],
     [TIMEOUT_MS + 1, false],
   ])('with a heartbeat %d ms old is active: %p', async (ageMs, isActive) => {
-    const { ports, cnc, ring } = newDirectory();
-    ring.putConsumerHeartbeatTimeMs(ports.clock.epochMs() - ageMs);
+    const { platform, cnc, ring } = newDirectory();
+    ring.putConsumerHeartbeatTimeMs(platform.clock.epochMs() - ageMs);
     cnc.publishVersion();
     const notes: string[] = [];
-    await expect(isDriverActive(ports, DIRECTORY, TIMEOUT_MS, { log: (text) => notes.push(text) })).resolves.toBe(
+    await expect(isDriverActive(platform, DIRECTORY, TIMEOUT_MS, { log: (text) => notes.push(text) })).resolves.toBe(
       isActive,
     );
     expect(notes).toEqual([
@@ -57,13 +57,13 @@ describe('a driver', () => {
   });
 
   it('that was killed is not active, unless it could run in another container', async () => {
-    const { world, ports, cnc, ring } = newDirectory();
-    ring.putConsumerHeartbeatTimeMs(ports.clock.epochMs());
+    const { world, platform, cnc, ring } = newDirectory();
+    ring.putConsumerHeartbeatTimeMs(platform.clock.epochMs());
     cnc.publishVersion();
     const other = world.platform('host');
     cnc.pidNamespace = 1;
-    const copy = ports.files.read(cncFilePath(DIRECTORY));
-    ports.crash();
+    const copy = platform.files.read(cncFilePath(DIRECTORY));
+    platform.crash();
     expect(await isDriverActive(other, DIRECTORY, TIMEOUT_MS)).toBe(true);
     copy.fill(0, 124, 128);
     other.files.write(cncFilePath(DIRECTORY), copy);
@@ -71,24 +71,24 @@ describe('a driver', () => {
   });
 
   it('that has shut down is not active', async () => {
-    const { ports, cnc, ring } = newDirectory();
+    const { platform, cnc, ring } = newDirectory();
     ring.putConsumerHeartbeatTimeMs(-1);
     cnc.publishVersion();
-    await expect(isDriverActive(ports, DIRECTORY, TIMEOUT_MS)).resolves.toBe(false);
+    await expect(isDriverActive(platform, DIRECTORY, TIMEOUT_MS)).resolves.toBe(false);
   });
 
   it('that is starting is awaited', async () => {
-    const { world, ports, cnc, ring } = newDirectory();
-    ports.scheduler.after(
+    const { world, platform, cnc, ring } = newDirectory();
+    platform.scheduler.after(
       50,
       () => {
-        ring.putConsumerHeartbeatTimeMs(ports.clock.epochMs());
+        ring.putConsumerHeartbeatTimeMs(platform.clock.epochMs());
         cnc.publishVersion();
       },
       true,
     );
     let isActive: boolean | undefined;
-    void isDriverActive(ports, DIRECTORY, TIMEOUT_MS).then((answer) => {
+    void isDriverActive(platform, DIRECTORY, TIMEOUT_MS).then((answer) => {
       isActive = answer;
     });
     for (let i = 0; i < 100 && isActive === undefined; i++) {
@@ -100,9 +100,9 @@ describe('a driver', () => {
   });
 
   it('that is starting is awaited until the signal fires', async () => {
-    const { world, ports } = newDirectory();
+    const { world, platform } = newDirectory();
     const abort = new AbortController();
-    const found = isDriverActive(ports, DIRECTORY, TIMEOUT_MS, { signal: abort.signal }).catch(
+    const found = isDriverActive(platform, DIRECTORY, TIMEOUT_MS, { signal: abort.signal }).catch(
       (error: unknown) => error,
     );
     abort.abort(new Error('never mind'));
@@ -124,9 +124,9 @@ describe('a driver', () => {
 
 describe('asking a driver to shut down', () => {
   it('sends the command with its token', () => {
-    const { ports, cnc, ring } = newDirectory();
+    const { platform, cnc, ring } = newDirectory();
     cnc.publishVersion();
-    expect(requestDriverTermination(ports, DIRECTORY, Uint8Array.of(1, 2, 3))).toBe(true);
+    expect(requestDriverTermination(platform, DIRECTORY, Uint8Array.of(1, 2, 3))).toBe(true);
     const seen: unknown[] = [];
     ring.read((typeId, buffer, offset, length) => {
       const command = new TerminateDriverFlyweight().wrap(buffer, offset);
@@ -137,18 +137,18 @@ describe('asking a driver to shut down', () => {
   });
 
   it('fails without a running driver', () => {
-    const { ports } = newDirectory();
-    expect(requestDriverTermination(ports, '/dev/shm/none')).toBe(false);
-    expect(requestDriverTermination(ports, DIRECTORY)).toBe(false);
+    const { platform } = newDirectory();
+    expect(requestDriverTermination(platform, '/dev/shm/none')).toBe(false);
+    expect(requestDriverTermination(platform, DIRECTORY)).toBe(false);
   });
 
   it('fails when the ring is full', () => {
-    const { ports, cnc, ring } = newDirectory();
+    const { platform, cnc, ring } = newDirectory();
     cnc.publishVersion();
     const message = AtomicBuffer.allocate(8);
     while (ring.write(1, message, 0, 8)) {
       // until no more fits
     }
-    expect(requestDriverTermination(ports, DIRECTORY, new Uint8Array(100))).toBe(false);
+    expect(requestDriverTermination(platform, DIRECTORY, new Uint8Array(100))).toBe(false);
   });
 });

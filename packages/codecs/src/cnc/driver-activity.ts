@@ -25,8 +25,8 @@ const POLL_INTERVAL_MS = 1;
 /** Correlation id for a command without an answer. */
 const NO_ANSWER = -1;
 
-/** The platform ports that these functions need. */
-export type DriverActivityPorts = Pick<Platform, 'clock' | 'files' | 'host' | 'mapper' | 'scheduler'>;
+/** The parts of the platform that these functions need. */
+export type DriverActivityPlatform = Pick<Platform, 'clock' | 'files' | 'host' | 'mapper' | 'scheduler'>;
 
 /** Options for finding a driver. */
 export interface DriverLookOptions {
@@ -44,14 +44,14 @@ export interface DriverLookOptions {
  * @source aeron-client/CommonContext
  */
 export async function isDriverActive(
-  ports: DriverActivityPorts,
+  platform: DriverActivityPlatform,
   aeronDirectory: string,
   driverTimeoutMs: number,
   options: DriverLookOptions = {},
 ): Promise<boolean> {
-  const cnc = await mapExistingCncFile(ports, aeronDirectory, driverTimeoutMs, options);
+  const cnc = await mapExistingCncFile(platform, aeronDirectory, driverTimeoutMs, options);
   try {
-    return cnc !== undefined && isDriverRunning(ports, cnc, driverTimeoutMs, options.log);
+    return cnc !== undefined && isDriverRunning(platform, cnc, driverTimeoutMs, options.log);
   } finally {
     cnc?.close();
   }
@@ -65,7 +65,7 @@ export async function isDriverActive(
  * @throws AeronError as `isDriverActive`.
  */
 export async function mapExistingCncFile(
-  ports: DriverActivityPorts,
+  platform: DriverActivityPlatform,
   aeronDirectory: string,
   driverTimeoutMs: number,
   { log, signal }: DriverLookOptions = {},
@@ -74,25 +74,25 @@ export async function mapExistingCncFile(
   let awaited: { readonly startTimestampMs: number; readonly deadlineNs: number } | undefined;
   for (let attempt = 0; ; attempt++) {
     signal?.throwIfAborted();
-    if (ports.files.kind(path) !== 'file' || (existingLength(ports.files, path) ?? 0) <= CNC_BLOCK_LENGTH) {
+    if (platform.files.kind(path) !== 'file' || (existingLength(platform.files, path) ?? 0) <= CNC_BLOCK_LENGTH) {
       return undefined;
     }
     if (attempt === 0) {
       log?.(`INFO: Aeron CnC file exists: ${path}`);
     }
     try {
-      return mapCncFile(ports, path, { acceptOlder: true });
+      return mapCncFile(platform, path, { acceptOlder: true });
     } catch (error) {
       if (!isAeronError(error, 'CNC_NOT_READY')) {
         throw error;
       }
     }
-    const { pid, startTimestampMs, state } = findCreator(ports, path);
+    const { pid, startTimestampMs, state } = findCreator(platform, path);
     // Another driver may have replaced the file meanwhile. It gets the whole timeout.
     if (awaited?.startTimestampMs !== startTimestampMs) {
-      awaited = { startTimestampMs, deadlineNs: ports.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
+      awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
-    const isOverdue = ports.clock.nanoTime() > awaited.deadlineNs;
+    const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
     // An unknown process that gives no sign of life counts as ended, as it does when its heartbeat is too old.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
@@ -104,7 +104,7 @@ export async function mapExistingCncFile(
         `${text}: if process ${pid} is not a media driver, delete the directory ${aeronDirectory}`,
       );
     }
-    await new Promise<void>((resolve) => ports.scheduler.after(POLL_INTERVAL_MS, resolve, true));
+    await new Promise<void>((resolve) => platform.scheduler.after(POLL_INTERVAL_MS, resolve, true));
   }
 }
 
@@ -113,7 +113,7 @@ export async function mapExistingCncFile(
  * ids.
  */
 function findCreator(
-  { files, host, mapper }: DriverActivityPorts,
+  { files, host, mapper }: DriverActivityPlatform,
   path: string,
 ): { readonly pid: number; readonly startTimestampMs: number; readonly state: 'alive' | 'ended' | 'unknown' } {
   let creator = { pid: 0, pidNamespace: 0, startTimestampMs: 0 };
@@ -154,14 +154,14 @@ export function hasDriverProcessEnded(
 
 /** Whether the last heartbeat of the driver is at most `driverTimeoutMs` old, and its process has not ended since. */
 export function isDriverRunning(
-  ports: Pick<Platform, 'clock' | 'host'>,
+  platform: Pick<Platform, 'clock' | 'host'>,
   cnc: CncFile,
   driverTimeoutMs: number,
   log?: (text: string) => void,
 ): boolean {
-  const ageMs = ports.clock.epochMs() - new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs;
+  const ageMs = platform.clock.epochMs() - new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs;
   log?.(`INFO: Aeron toDriver consumer heartbeat age is (ms): ${ageMs}`);
-  return ageMs <= driverTimeoutMs && !hasDriverProcessEnded(cnc, ports.host);
+  return ageMs <= driverTimeoutMs && !hasDriverProcessEnded(cnc, platform.host);
 }
 
 /**
@@ -174,13 +174,13 @@ export function isDriverRunning(
  * @source aeron-client/CommonContext
  */
 export function requestDriverTermination(
-  ports: Pick<Platform, 'files' | 'mapper'>,
+  platform: Pick<Platform, 'files' | 'mapper'>,
   aeronDirectory: string,
   token: Uint8Array = new Uint8Array(),
 ): boolean {
   let cnc: CncFile;
   try {
-    cnc = mapCncFile(ports, cncFilePath(aeronDirectory), { acceptOlder: true });
+    cnc = mapCncFile(platform, cncFilePath(aeronDirectory), { acceptOlder: true });
   } catch (error) {
     if (isAeronError(error, 'CNC_NOT_READY')) {
       return false;

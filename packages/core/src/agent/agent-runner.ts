@@ -6,7 +6,7 @@
  * @source agrona/AgentRunner
  */
 import { assert, toError } from '@aeron/base/internal';
-import type { Scheduler } from '../platform/ports.ts';
+import type { Scheduler } from '../platform/platform.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 import type { Agent } from './agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';

@@ -5,7 +5,7 @@
  *
  * @source agrona/CachedEpochClock, agrona/CachedNanoClock
  */
-import type { Clock } from '../platform/ports.ts';
+import type { Clock } from '../platform/platform.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
 const COARSE_STEP_NS = 1_000_000;

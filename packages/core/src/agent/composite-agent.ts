@@ -6,7 +6,7 @@
  * @source agrona/CompositeAgent, aeron-driver/FixedNameCompositeAgent
  */
 import { assert } from '@aeron/base/internal';
-import type { Threads } from '../platform/ports.ts';
+import type { Threads } from '../platform/platform.ts';
 import type { Agent } from './agent.ts';
 import { Schedule, type ScheduleDependencies } from './schedule.ts';
 
@@ -18,21 +18,21 @@ export class CompositeAgent implements Agent {
 
   /**
    * @param roleName default: the names of the agents, as in `[a,b]`.
-   * @param ports for agents that have schedules. Only those that are due then run.
+   * @param platform for agents that have schedules. Only those that are due then run.
    */
   constructor(
     agents: readonly Agent[],
     roleName?: string,
-    ports?: ScheduleDependencies & { readonly threads: Threads },
+    platform?: ScheduleDependencies & { readonly threads: Threads },
   ) {
     assert(agents.length > 0, 'a composite agent needs at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;
-    this.schedule = ports && new Schedule(ports);
+    this.schedule = platform && new Schedule(platform);
     for (const [stage, agent] of agents.entries()) {
-      assert(ports === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
-      if (ports !== undefined) {
-        agent.schedule?.interleave(ports.threads);
+      assert(platform === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
+      if (platform !== undefined) {
+        agent.schedule?.interleave(platform.threads);
       }
       this.schedule?.add(agent, { stage, inner: agent.schedule });
     }

@@ -9,7 +9,7 @@
 import { errorText } from '../base/error-data.ts';
 import { DistinctErrorLog } from '../counters/distinct-error-log.ts';
 import type { MarkFile } from '../mark-file/mark-file.ts';
-import type { Clock } from '../platform/ports.ts';
+import type { Clock } from '../platform/platform.ts';
 import type { ErrorHandler } from './agent.ts';
 
 export interface CountedErrorHandlerOptions {

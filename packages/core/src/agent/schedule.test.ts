@@ -25,8 +25,8 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
   const waitQueue = namedWaitQueue(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
   const clock = { nowNs: 0, nanoTime: () => clock.nowNs };
   const watches = Object.assign(new WatchSet(new Sleeper()), { isWoken, isArming: isWoken });
-  const ports = { clock, watches };
-  const schedule = new Schedule(ports, options);
+  const platform = { clock, watches };
+  const schedule = new Schedule(platform, options);
   let visits = '';
   const add = (name: string, work: () => unknown = () => 0, jobOptions?: JobOptions, to = schedule): Job => {
     const doWork = (): number => {
@@ -42,7 +42,7 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
     schedule.doWork();
     return visits;
   };
-  return { world, waitQueue, clock, ports, schedule, add, pass };
+  return { world, waitQueue, clock, platform, schedule, add, pass };
 }
 
 describe('a schedule', () => {
@@ -123,8 +123,8 @@ describe('a schedule', () => {
   });
 
   it('passes wake-ups, polls and deadlines of an inner schedule outwards', () => {
-    const { add, pass, schedule, ports } = scene();
-    const inner = new Schedule(ports);
+    const { add, pass, schedule, platform } = scene();
+    const inner = new Schedule(platform);
     add('(', () => inner.doWork(), { inner });
     const second = add('b', () => 1, { stage: 1, repeats: false }, inner);
     const first = add('a', () => second.wake(), {}, inner);
@@ -182,11 +182,11 @@ describe('a schedule', () => {
   });
 
   it('surveys the sockets once in a pass: first, or after the first stage if that is due', () => {
-    const { add, pass, ports } = scene();
+    const { add, pass, platform } = scene();
     const [first, second] = [add('a'), add('b', undefined, { stage: 1 })];
     pass();
     const survey = jest.fn(() => first.wake());
-    ports.watches.surveySockets = survey;
+    platform.watches.surveySockets = survey;
     expect(pass()).toBe('a');
     survey.mockImplementation(() => second.wake());
     first.wake();
@@ -194,7 +194,7 @@ describe('a schedule', () => {
   });
 
   it('rests in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
-    const { add, pass, ports, schedule, clock } = scene();
+    const { add, pass, platform, schedule, clock } = scene();
     const job = add('a');
     let hasWork = false;
     const look = (): boolean => {
@@ -203,7 +203,7 @@ describe('a schedule', () => {
       }
       return hasWork;
     };
-    ports.watches.probe = { intervalNs: 20 * MS, look };
+    platform.watches.probe = { intervalNs: 20 * MS, look };
     const after = (restNs: number): number => {
       clock.nowNs += restNs;
       return schedule.prolongRest();

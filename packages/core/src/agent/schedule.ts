@@ -12,7 +12,7 @@
  *
  * @hot
  */
-import type { Clock, Lag, Threads, WakePipes } from '../platform/ports.ts';
+import type { Clock, Lag, Threads, WakePipes } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { ASLEEP, type WaitQueue } from '../wake/wait-queue.ts';
 import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
@@ -55,7 +55,7 @@ export interface JobOptions {
   readonly inner?: Schedule | undefined;
 }
 
-/** A `ThreadPlatform` has these ports. Without `watches`, all jobs with a wait queue or a socket poll. */
+/** A `ThreadPlatform` has these parts. Without `watches`, all jobs with a wait queue or a socket poll. */
 export interface ScheduleDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly watches?: WatchSet | undefined;
@@ -246,7 +246,7 @@ export class Schedule implements JobWork {
   isRunning = false;
   readonly counts = new Int32Array(CLOSED);
   readonly #now: { ns: number };
-  readonly #ports: ScheduleDependencies;
+  readonly #platform: ScheduleDependencies;
   readonly #tracker: DutyCycleTracker | undefined;
   readonly #onError: ScheduleOptions['onError'];
   readonly #stages: Stage[] = [];
@@ -264,10 +264,10 @@ export class Schedule implements JobWork {
   #sweepNs = Number.NEGATIVE_INFINITY;
 
   /** @cold */
-  constructor(ports: ScheduleDependencies, { time = new CachedClock(), tracker, onError }: ScheduleOptions = {}) {
+  constructor(platform: ScheduleDependencies, { time = new CachedClock(), tracker, onError }: ScheduleOptions = {}) {
     this.now = this.#now = time.now;
-    this.watches = ports.watches;
-    this.#ports = ports;
+    this.watches = platform.watches;
+    this.#platform = platform;
     this.#tracker = tracker;
     this.#onError = onError;
   }
@@ -382,7 +382,7 @@ export class Schedule implements JobWork {
     if (counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0) {
       return counts[UNSIGNALLED] === 0 ? REST_POLLING : REST_UNSIGNALLED;
     }
-    const nowNs = this.#ports.clock.nanoTime();
+    const nowNs = this.#platform.clock.nanoTime();
     const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - nowNs;
     this.#cycleNs = nowNs - this.#now.ns;
     return restNs > 0
@@ -400,7 +400,7 @@ export class Schedule implements JobWork {
     if (probe === undefined || probe.look()) {
       return 0;
     }
-    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#ports.clock.nanoTime();
+    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#platform.clock.nanoTime();
     return Math.ceil(Math.max(Math.min(restNs, probe.intervalNs, LONGEST_REST_NS), 0)) | 0;
   }
 
@@ -432,7 +432,7 @@ export class Schedule implements JobWork {
 
   /** Begins a pass that is not part of an outer one. */
   #begin(): void {
-    const nowNs = this.#ports.clock.nanoTime();
+    const nowNs = this.#platform.clock.nanoTime();
     if (!this.hasRested) {
       this.#cycleNs = nowNs - this.#now.ns;
     }
@@ -533,7 +533,7 @@ export class Schedule implements JobWork {
 
   /** A message without a fence may be on its way: see `WaitQueue`. */
   #lookAgain(job: Job): void {
-    job.wakeAt(this.#ports.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
+    job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
   }
 
   /** @cold */
@@ -547,7 +547,7 @@ export class Schedule implements JobWork {
 
   /** @cold */
   #onSweepTime(): void {
-    const intervalMs = this.#ports.wakePipes?.fallbackIntervalMs ?? DEFAULT_SWEEP_INTERVAL_MS;
+    const intervalMs = this.#platform.wakePipes?.fallbackIntervalMs ?? DEFAULT_SWEEP_INTERVAL_MS;
     this.#sweepNs = this.#now.ns + intervalMs * (this.watches?.sleeper.fallbackFactor ?? 1) * NS_PER_MS;
     this.#sweep();
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { AeronError, formatDurationNs, isAeronError } from '@aeron/base/internal';
-import type { Clock } from '../platform/ports.ts';
+import type { Clock } from '../platform/platform.ts';
 
 /**
  * Work of many steps that is polled and never waits. It is written as a generator, which yields the name of its step

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options that archive, consensus module and service container have in common. */
 import type { ErrorHandler } from '../agent/agent.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 
 /** The options of a server that are code, not data. */
 export interface ServerDependencies {

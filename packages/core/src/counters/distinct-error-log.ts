@@ -4,7 +4,7 @@
 import { AeronError } from '@aeron/base/internal';
 import { errorText } from '../base/error-data.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import type { OpenFile, Platform } from '../platform/ports.ts';
+import type { OpenFile, Platform } from '../platform/platform.ts';
 
 // The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct
 // error has one record; further occurrences are counted. Errors are the same if name, message and stack are equal, also

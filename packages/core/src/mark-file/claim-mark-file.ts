@@ -16,7 +16,7 @@ import { isWarningText } from '../base/error-data.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { alignErrorRecord, distinctErrors, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
 import { asFileError } from '../platform/map-range.ts';
-import type { MappedFile, OpenFile, Platform } from '../platform/ports.ts';
+import type { MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { replaceIfUnreadable } from '../platform/unreadable-files.ts';
 import { deleteUnfinished, MarkFile } from './mark-file.ts';
@@ -48,7 +48,7 @@ export interface MarkFileOptions extends SaveErrorsOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export type MarkFilePorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'host' | 'scheduler'>;
+export type MarkFilePlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'host' | 'scheduler'>;
 
 /**
  * Claims the mark file, which is created if needed. Waits up to the liveness timeout if it is not known whether the
@@ -60,13 +60,13 @@ export type MarkFilePorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'host'
  * @throws AeronError ACTIVE_MARK_FILE if another process owns the file; FILE_ACCESS, STORAGE_SPACE or MAPPING; the
  * signal's reason; what `checkExisting` throws.
  */
-export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptions): Promise<MarkFile> {
+export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFileOptions): Promise<MarkFile> {
   const { path } = options;
-  const replacement = onFile('open', path, () => replaceIfUnreadable(ports.files, path));
+  const replacement = onFile('open', path, () => replaceIfUnreadable(platform.files, path));
   if (replacement !== undefined) {
     options.notice(replacement);
   }
-  const file = onFile('open', path, () => ports.files.open(path, 'open-or-create'));
+  const file = onFile('open', path, () => platform.files.open(path, 'open-or-create'));
   let mapped: MappedFile | undefined;
   let claimed: MarkFileHeader | undefined;
   let isNew = false;
@@ -74,17 +74,17 @@ export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptio
     const isLocked = lockFile(file);
     isNew = file.length() === 0;
     const isReserved = reserve(file, options);
-    mapped = ports.mapper.map(path, { access: 'read-write' });
+    mapped = platform.mapper.map(path, { access: 'read-write' });
     const buffer = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
     const oldLayout = isUsed(buffer) ? options.checkExisting?.(buffer) : undefined;
     const last = new MarkFileHeader(buffer, oldLayout ?? options.layout);
     const { livenessTimeoutMs = DEFAULT_LIVENESS_TIMEOUT_MS, notice, signal } = options;
-    await awaitClaim(ports, { header: last, path, isLocked, livenessTimeoutMs, notice, signal });
+    await awaitClaim(platform, { header: last, path, isLocked, livenessTimeoutMs, notice, signal });
     claimed = last;
-    const errorLog = openErrorLog(ports, options, { buffer, oldLayout, isReserved });
-    claimed = writeOwner(ports, options, { buffer, oldLayout, isLocked });
+    const errorLog = openErrorLog(platform, options, { buffer, oldLayout, isReserved });
+    claimed = writeOwner(platform, options, { buffer, oldLayout, isLocked });
     return new MarkFile({
-      ports,
+      platform,
       file,
       mapped,
       buffer,
@@ -94,7 +94,7 @@ export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptio
     });
   } catch (error) {
     if (isNew) {
-      deleteUnfinished(ports.files, file);
+      deleteUnfinished(platform.files, file);
     }
     claimed?.putClosed();
     mapped?.unmap();
@@ -105,11 +105,11 @@ export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptio
 
 /** Claims the mark file, and closes it if the start fails. The start must call `signalReady` at its end. */
 export async function startWithMarkFile<T>(
-  ports: MarkFilePorts,
+  platform: MarkFilePlatform,
   options: MarkFileOptions,
   start: (markFile: MarkFile) => Promise<T>,
 ): Promise<T> {
-  const markFile = await claimMarkFile(ports, options);
+  const markFile = await claimMarkFile(platform, options);
   try {
     return await start(markFile);
   } catch (error) {
@@ -145,12 +145,12 @@ function isUsed(buffer: AtomicBuffer): boolean {
 
 /** Saves the errors of the last owner, and returns the memory for new ones. */
 function openErrorLog(
-  ports: MarkFilePorts,
+  platform: MarkFilePlatform,
   options: MarkFileOptions,
   { buffer, oldLayout, isReserved }: Claim & { readonly isReserved: boolean },
 ): AtomicBuffer {
   const start = (oldLayout ?? options.layout).errorLog;
-  const oldErrorsLength = saveOldErrors(ports, buffer.slice(start, buffer.capacity - start), options);
+  const oldErrorsLength = saveOldErrors(platform, buffer.slice(start, buffer.capacity - start), options);
   const newStart = options.layout.errorLog + oldErrorsLength;
   if (isReserved && buffer.capacity - newStart >= ERROR_LOG_MIN_LENGTH) {
     return buffer.slice(newStart, buffer.capacity - newStart);
@@ -161,7 +161,7 @@ function openErrorLog(
 
 /** Converts an old layout and writes the fields that `MarkFileLayout` names. The file looks claimed at every moment. */
 function writeOwner(
-  { clock, host }: MarkFilePorts,
+  { clock, host }: MarkFilePlatform,
   { layout, writeMessageHeader }: MarkFileOptions,
   { buffer, oldLayout, isLocked }: Claim & { readonly isLocked: boolean },
 ): MarkFileHeader {
@@ -268,7 +268,7 @@ export interface SaveErrorsOptions {
  * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
  */
 export function saveOldErrors(
-  ports: Pick<Platform, 'files' | 'clock'>,
+  platform: Pick<Platform, 'files' | 'clock'>,
   errorLog: AtomicBuffer,
   { pathPrefix, notice }: SaveErrorsOptions,
 ): number {
@@ -278,7 +278,7 @@ export function saveOldErrors(
   }
   let path: string;
   try {
-    path = saveErrorText(ports, pathPrefix, formatErrorLog(errorLog).text);
+    path = saveErrorText(platform, pathPrefix, formatErrorLog(errorLog).text);
   } catch (error) {
     notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
     return usedLength;
@@ -318,11 +318,11 @@ const LIVENESS_TIMEOUT_MS = 10_000;
  * @returns what unlocks it again; undefined if the owner is running.
  */
 export function lockUnusedMarkFile(
-  ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>,
+  platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>,
   path: string,
   layoutOf: (content: AtomicBuffer) => MarkFileLayout,
 ): (() => void) | undefined {
-  const { files, mapper, clock, host } = ports;
+  const { files, mapper, clock, host } = platform;
   if (files.kind(path) !== 'file') {
     return () => undefined;
   }

@@ -8,7 +8,7 @@ import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
 import { codeOf } from '../platform/conformance/subjects.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { claimMarkFile, type MarkFileOptions, startWithMarkFile } from './claim-mark-file.ts';
@@ -314,7 +314,7 @@ describe('a mark file on a simulated host', () => {
   });
 });
 
-/** Every call of the file ports is counted, and one fails. */
+/** Every call of the file APIs is counted, and one fails. */
 class FailingFiles {
   callCount = 0;
   readonly #failingCall: number;

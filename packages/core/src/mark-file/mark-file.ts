@@ -8,12 +8,12 @@
 import { AgentTerminationError } from '@aeron/base/internal';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { isRemoved } from '../platform/durable-files.ts';
-import type { Files, MappedFile, OpenFile, Platform } from '../platform/ports.ts';
+import type { Files, MappedFile, OpenFile, Platform } from '../platform/platform.ts';
 import type { MarkFileHeader } from './mark-file-header.ts';
 
 /** What `claimMarkFile` has prepared. */
 export interface ClaimedMarkFile {
-  readonly ports: Pick<Platform, 'files' | 'host'>;
+  readonly platform: Pick<Platform, 'files' | 'host'>;
   readonly file: OpenFile;
   readonly mapped: MappedFile;
   readonly buffer: AtomicBuffer;
@@ -38,7 +38,7 @@ export class MarkFile {
     this.buffer = claimed.buffer;
     this.errorLog = claimed.errorLog;
     this.#claimed = claimed;
-    this.#cancelOnExit = claimed.ports.host.onExit(() => this.close());
+    this.#cancelOnExit = claimed.platform.host.onExit(() => this.close());
   }
 
   /** Completes the start: now others read the header. */
@@ -60,8 +60,8 @@ export class MarkFile {
     if (this.#isClosed) {
       return;
     }
-    const { header, ports, file } = this.#claimed;
-    if (isRemoved(ports.files, file)) {
+    const { header, platform, file } = this.#claimed;
+    if (isRemoved(platform.files, file)) {
       throw new AgentTerminationError(
         `the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and start again`,
       );
@@ -88,7 +88,7 @@ export class MarkFile {
       header.version = failedVersion;
     }
     if (header.version === 0) {
-      deleteUnfinished(this.#claimed.ports.files, file);
+      deleteUnfinished(this.#claimed.platform.files, file);
     }
     header.putClosed();
     mapped.unmap();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of whole files that survive a power failure. */
-import type { FileMode, FileSync, Files, OpenFile } from './ports.ts';
+import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
 /** Windows reports a missing permission as EPERM. */
 const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);

@@ -4,7 +4,7 @@
  * the process.
  */
 import { AeronError } from '@aeron/base/internal';
-import type { MapOptions } from './ports.ts';
+import type { MapOptions } from './platform.ts';
 
 /** A range inside of its file. */
 export interface MapRange {

@@ -2,7 +2,7 @@
 /** The check that comes before the first write to a directory, because each start repairs what it can't read. */
 import { FORMATS, type Format, MAX_STAMPS_LENGTH, refuseNewerStamps } from '../base/formats.ts';
 import { withOpenFile } from './durable-files.ts';
-import type { Files } from './ports.ts';
+import type { Files } from './platform.ts';
 
 /** The reader of such a file reports that in its own words, or repairs it. It checks the stamps again. */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends a run of datagrams on a transport that sends them one by one. @hot */
-import type { DatagramSocket, SocketAddress } from './ports.ts';
+import type { DatagramSocket, SocketAddress } from './platform.ts';
 
 /** See `DatagramSocket.sendRun`. */
 export function sendEach(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Clock } from './ports.ts';
+import type { Clock } from './platform.ts';
 
 export { NS_PER_MS } from '@aeron/base/internal';
 export const NS_PER_SECOND = 1_000_000_000;

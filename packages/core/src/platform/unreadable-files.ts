@@ -4,7 +4,7 @@
  * neither.
  */
 import { directoryOf, writeReplacement } from './durable-files.ts';
-import type { Files, OpenFile } from './ports.ts';
+import type { Files, OpenFile } from './platform.ts';
 
 const BLOCK_LENGTH = 4096;
 const READ_LENGTH = 16 * BLOCK_LENGTH;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Threads whose messages, errors and ends are played by the test. */
-import type { ThreadHandle, Threads } from '../platform/ports.ts';
+import type { ThreadHandle, Threads } from '../platform/platform.ts';
 import type { FromThread } from '../threads/thread-messages.ts';
 
 export class PlayedThread implements ThreadHandle {
@@ -47,7 +47,7 @@ export class PlayedThread implements ThreadHandle {
   }
 }
 
-/** A threads port that starts played threads. */
+/** A threads API that starts played threads. */
 export class PlayedThreads implements Threads {
   readonly mayBlock = true;
   readonly spawned: PlayedThread[] = [];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { threadPlatform } from '../threads/run-agent.ts';
 

@@ -6,7 +6,7 @@
 
 import { isAeronError, toError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 
 type Ports = Pick<Platform, 'threads' | 'scheduler'>;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { DatagramOptions, DatagramSocket, NameLookup, Platform } from '../platform/ports.ts';
+import type { DatagramOptions, DatagramSocket, NameLookup, Platform } from '../platform/platform.ts';
 import { EventLoopUse } from './run-agent.ts';
 
 type State = DatagramSocket['state'];
@@ -42,10 +42,10 @@ describe('the event loop', () => {
 
   it('is needed while a socket is open or opening', () => {
     const { use, sockets } = fixture();
-    const socket = use.ports.datagrams.open(OPTIONS);
+    const socket = use.platform.datagrams.open(OPTIONS);
     expect(socket).toBe(sockets[0]);
     expect(use.isNeeded).toBe(true);
-    use.ports.datagrams.open(OPTIONS);
+    use.platform.datagrams.open(OPTIONS);
     (sockets[0] as { state: State }).state = 'open';
     (sockets[1] as { state: State }).state = 'failed';
     expect(use.isNeeded).toBe(true);
@@ -57,7 +57,7 @@ describe('the event loop', () => {
 
   it('is needed while a name is looked up', () => {
     const { use, lookups } = fixture();
-    use.ports.names.lookup('far');
+    use.platform.names.lookup('far');
     expect(use.isNeeded).toBe(true);
     (lookups[0] as { state: string }).state = 'resolved';
     expect(use.isNeeded).toBe(false);
@@ -67,13 +67,13 @@ describe('the event loop', () => {
     const wait = (): void => undefined;
     const { use, sockets } = fixture(wait);
     expect(use.wait).toBeUndefined();
-    use.ports.datagrams.open(OPTIONS);
+    use.platform.datagrams.open(OPTIONS);
     (sockets[0] as { state: State }).state = 'open';
     expect(use.isNeeded).toBe(false);
     expect(use.wait).toBe(wait);
     (sockets[0] as { state: State }).state = 'closed';
     expect(use.wait).toBeUndefined();
-    use.ports.names.lookup('far');
+    use.platform.names.lookup('far');
     expect(use.isNeeded).toBe(true);
   });
 
@@ -89,18 +89,18 @@ describe('the event loop', () => {
     const { use, sockets } = fixture();
     const calls: string[] = [];
     use.onReadable = () => calls.push('runner');
-    use.ports.datagrams.open({ ...OPTIONS, onReadable: () => calls.push('opener') });
-    use.ports.datagrams.open(OPTIONS);
+    use.platform.datagrams.open({ ...OPTIONS, onReadable: () => calls.push('opener') });
+    use.platform.datagrams.open(OPTIONS);
     sockets[0]?.onReadable?.();
     sockets[1]?.onReadable?.();
     expect(calls).toEqual(['runner', 'opener', 'runner']);
     expect(use.wait).toBeUndefined();
   });
 
-  it('leaves the other calls of the ports as they are', () => {
+  it('leaves the other calls of the platform as they are', () => {
     const { use } = fixture();
-    expect(use.ports.datagrams.name).toBe('test');
-    expect(use.ports.datagrams.interfaces()).toEqual(['interfaces']);
-    expect(use.ports.datagrams.bufferLimits()).toBe('limits');
+    expect(use.platform.datagrams.name).toBe('test');
+    expect(use.platform.datagrams.interfaces()).toEqual(['interfaces']);
+    expect(use.platform.datagrams.bufferLimits()).toBe('limits');
   });
 });

@@ -5,7 +5,7 @@ import { AeronError } from '@aeron/base/internal';
 import type { Agent, ErrorHandler } from '../agent/agent.ts';
 import { AgentRunner } from '../agent/agent-runner.ts';
 import type { IdleStrategy } from '../agent/idle-strategy.ts';
-import type { DatagramSocket, Datagrams, NameLookup, Platform } from '../platform/ports.ts';
+import type { DatagramSocket, Datagrams, NameLookup, Platform } from '../platform/platform.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';
@@ -52,7 +52,7 @@ export function threadPlatform(platform: Platform): ThreadPlatform {
   const eventLoop = new EventLoopUse(platform);
   const watches = new WatchSet(new Sleeper());
   watches.surveySockets = platform.datagrams.survey;
-  return { ...platform, ...eventLoop.ports, eventLoop, watches };
+  return { ...platform, ...eventLoop.platform, eventLoop, watches };
 }
 
 /** What wakes the thread of the agents that use this platform. Undefined if the application invokes them. */
@@ -124,8 +124,8 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
 type Ports = Pick<Platform, 'datagrams' | 'names' | 'files'>;
 
 export class EventLoopUse {
-  /** The ports for the agents. They do the same as the given ones, and track what is in use. */
-  readonly ports: Pick<Platform, 'datagrams' | 'names'>;
+  /** The platform for the agents. It does the same as the given one, and tracks what is in use. */
+  readonly platform: Pick<Platform, 'datagrams' | 'names'>;
   /** Called when a datagram arrives at a socket without waiting datagrams. */
   onReadable: () => void = () => undefined;
   readonly #platform: Ports;
@@ -135,7 +135,7 @@ export class EventLoopUse {
   constructor(platform: Ports) {
     const { datagrams, names } = platform;
     this.#platform = platform;
-    this.ports = {
+    this.platform = {
       datagrams: {
         name: datagrams.name,
         wait: datagrams.wait,

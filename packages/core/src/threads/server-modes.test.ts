@@ -13,7 +13,7 @@ import {
 } from '../agent/agent-queues.ts';
 import { CompositeAgent } from '../agent/composite-agent.ts';
 import { FixedIdleStrategy } from '../agent/idle-strategy.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { AgentThreads } from './agent-threads.ts';
@@ -101,15 +101,15 @@ function fixture(): Fixture {
   const all: Fixture = { world, platform, memory, errors: [], events: [] };
   world.registerThread('writer-module', (context) => {
     void serveAgentThread<RingQueueMemory<Queues>>(context, (queueMemory, errorHandler) => {
-      const ports = threadPlatform(platform);
-      const agent = new Writer(new RingQueues(queueMemory), ports);
-      return runAgent({ agent, idleStrategy: IDLE, errorHandler }, ports, 'guest');
+      const threaded = threadPlatform(platform);
+      const agent = new Writer(new RingQueues(queueMemory), threaded);
+      return runAgent({ agent, idleStrategy: IDLE, errorHandler }, threaded, 'guest');
     });
   });
   world.registerThread('server-module', (context) => {
     void serveServerThread(context, async (thread) => {
-      const ports = threadPlatform(thread.platform(platform));
-      return { server: await runServer(await withWriterThread(all, ports), ports, 'guest'), info: 'started' };
+      const threaded = threadPlatform(thread.platform(platform));
+      return { server: await runServer(await withWriterThread(all, threaded), threaded, 'guest'), info: 'started' };
     });
   });
   return all;
@@ -139,8 +139,8 @@ const MODES: readonly (readonly [string, (all: Fixture) => Promise<RunningServer
   [
     'the conductor in the calling thread, the writer in another',
     async (all) => {
-      const ports = threadPlatform(all.platform);
-      return runServer(await withWriterThread(all, ports), ports, 'guest');
+      const threaded = threadPlatform(all.platform);
+      return runServer(await withWriterThread(all, threaded), threaded, 'guest');
     },
   ],
   [

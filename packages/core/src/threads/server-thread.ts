@@ -7,7 +7,7 @@
 import { AeronError, isAeronError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
-import type { Platform, ThreadContext } from '../platform/ports.ts';
+import type { Platform, ThreadContext } from '../platform/platform.ts';
 import type { LocalServer } from './local-server.ts';
 import type { RunningAgent } from './run-agent.ts';
 import type { FromThread, ToThread } from './thread-messages.ts';

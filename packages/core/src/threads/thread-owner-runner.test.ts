@@ -2,7 +2,7 @@
 
 import { AgentTerminationError } from '@aeron/base/internal';
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
-import type { WaitResult, WakePipes } from '../platform/ports.ts';
+import type { WaitResult, WakePipes } from '../platform/platform.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 

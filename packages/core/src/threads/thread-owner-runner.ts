@@ -10,7 +10,7 @@ import { toError } from '@aeron/base/internal';
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
-import type { Datagrams, Platform, WaitResult } from '../platform/ports.ts';
+import type { Datagrams, Platform, WaitResult } from '../platform/platform.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 
 /**
@@ -50,7 +50,7 @@ export class ThreadOwnerRunner {
   readonly #agent: Agent;
   readonly #sleeper: Sleeper | undefined;
   readonly #onWake = (): void => this.wake();
-  readonly #ports: Ports;
+  readonly #platform: Ports;
   readonly #slice = (): void => this.#runSlice();
   #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
   #isStopping = false;
@@ -65,14 +65,14 @@ export class ThreadOwnerRunner {
    */
   #isAtRest = false;
 
-  constructor(options: ThreadOwnerOptions, ports: Ports) {
+  constructor(options: ThreadOwnerOptions, platform: Ports) {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
     this.#needsEventLoop = options.needsEventLoop ?? (() => false);
     this.#wait = options.wait ?? (() => undefined);
     this.#agent = options.agent;
     this.#sleeper = options.sleeper;
-    this.#ports = ports;
+    this.#platform = platform;
     this.closed = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
@@ -117,7 +117,7 @@ export class ThreadOwnerRunner {
 
   #reschedule(): void {
     if (this.#handle !== undefined) {
-      this.#ports.scheduler.cancel(this.#handle);
+      this.#platform.scheduler.cancel(this.#handle);
       this.#next(IDLE_YIELD);
     }
   }
@@ -138,7 +138,7 @@ export class ThreadOwnerRunner {
 
   /** @returns the answer of the idle strategy, or IDLE_YIELD if the slice is over. */
   #runUntilIdle(): number {
-    const { clock } = this.#ports;
+    const { clock } = this.#platform;
     const endNs = clock.nanoTime() + EVENT_LOOP_SLICE_NS;
     do {
       const workCount = this.#invoker.invoke();
@@ -154,7 +154,7 @@ export class ThreadOwnerRunner {
   }
 
   #runParking(): number {
-    const { clock, files } = this.#ports;
+    const { clock, files } = this.#platform;
     const startNs = clock.nanoTime();
     const wait = this.#wait(); // once per slice: a socket opened during the slice is waited for from the next one on
     let busySinceNs = startNs;
@@ -185,7 +185,7 @@ export class ThreadOwnerRunner {
 
   #park(answer: number, wait: Datagrams['wait']): void {
     if (wait === undefined) {
-      this.#ports.threads.park(Math.max(answer, 0));
+      this.#platform.threads.park(Math.max(answer, 0));
     } else {
       wait(Math.max(answer, 0));
     }
@@ -194,7 +194,7 @@ export class ThreadOwnerRunner {
   /** Blocks until there is work, or the time is over. @returns false if the event loop has events to deliver. */
   #sleep(durationNs: number, wait: Datagrams['wait']): boolean {
     const sleeper = this.#sleeper as Sleeper;
-    const waitForAll = this.#ports.wakePipes?.wait;
+    const waitForAll = this.#platform.wakePipes?.wait;
     let result: WaitResult = 'woken';
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
     if (waitForAll === undefined) {
@@ -240,7 +240,7 @@ export class ThreadOwnerRunner {
   /** Schedules the next slice after the idle time, or closes the agent. */
   #next(idleAnswer: number): void {
     const answer = idleAnswer > 0 && this.#mayRun ? this.#fallAsleep(idleAnswer) : idleAnswer;
-    const { scheduler, threads } = this.#ports;
+    const { scheduler, threads } = this.#platform;
     this.#handle = undefined;
     this.#isParked = answer >= TIMER_RESOLUTION_NS;
     if (!this.#mayRun) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ThreadHandle } from '../platform/ports.ts';
+import type { ThreadHandle } from '../platform/platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { type PlayedThread, PlayedThreads } from '../testing/played-thread.ts';
 import type { ThreadEvent } from './thread-messages.ts';

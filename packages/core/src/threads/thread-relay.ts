@@ -11,7 +11,7 @@
  */
 import { AeronError, toError } from '@aeron/base/internal';
 import { errorFromData, errorToData } from '../base/error-data.ts';
-import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
+import type { Platform, ThreadHandle, Threads } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
 
 /** Replaces the platform's threads in the server's thread. */
@@ -21,7 +21,7 @@ export class RelayedThreads implements Threads {
   readonly #request: (request: ThreadRequest) => void;
   readonly #threads: RelayedThread[] = [];
 
-  /** @param own threads port of the server's thread, for parking. */
+  /** @param own threads API of the server's thread, for parking. */
   constructor(own: Threads, request: (request: ThreadRequest) => void) {
     this.mayBlock = own.mayBlock;
     this.#own = own;

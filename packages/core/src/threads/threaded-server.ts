@@ -8,7 +8,7 @@
 import { AeronError } from '@aeron/base/internal';
 import type { ErrorHandler } from '../agent/agent.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
-import type { Platform, ThreadHandle } from '../platform/ports.ts';
+import type { Platform, ThreadHandle } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';
 

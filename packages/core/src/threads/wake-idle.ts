@@ -14,7 +14,7 @@
 import type { Agent } from '../agent/agent.ts';
 import { IDLE_CONTINUE, type IdleStrategy } from '../agent/idle-strategy.ts';
 import { REST_DUE, REST_POLLING, REST_UNSIGNALLED } from '../agent/schedule.ts';
-import type { Platform } from '../platform/ports.ts';
+import type { Platform } from '../platform/platform.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
@@ -45,10 +45,10 @@ export class WakeIdleStrategy implements IdleStrategy {
   readonly #load: HeavyLoad;
   #parkNs = FIRST_PARK_NS;
 
-  constructor(options: WakeIdleOptions, ports: Pick<Platform, 'clock' | 'wakePipes'>) {
+  constructor(options: WakeIdleOptions, platform: Pick<Platform, 'clock' | 'wakePipes'>) {
     this.#options = options;
-    this.#spin = new Spin(ports.clock, ports.wakePipes);
-    this.#load = new HeavyLoad(ports.clock);
+    this.#spin = new Spin(platform.clock, platform.wakePipes);
+    this.#load = new HeavyLoad(platform.clock);
     options.watches.isWoken = true;
     options.watches.isArming = true;
   }

@@ -4,7 +4,7 @@
  * scarce, a woken thread takes the core from its producer, which then gets only a few messages done between two
  * wake-ups.
  */
-import type { Clock } from '../platform/ports.ts';
+import type { Clock } from '../platform/platform.ts';
 
 /** A load is heavy from about 8 MB a second on. */
 const SAMPLE_LENGTH = 32 * 1024;

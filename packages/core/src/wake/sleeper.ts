@@ -2,7 +2,7 @@
 /**
  * The owner of one wake pipe: the thread of an agent, or the schedule of a client. It passes signals on to its watches.
  */
-import type { WakePipe } from '../platform/ports.ts';
+import type { WakePipe } from '../platform/platform.ts';
 import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
 
 const KEYS_PER_FALLBACK_INTERVAL = 200;

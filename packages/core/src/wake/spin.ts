@@ -3,7 +3,7 @@
  * Decides whether to go on polling when the work has run out. A spin pays if work comes sooner than a wake-up would.
  * After each spin in vain, twice as many are left out. The core is offered to other threads before each poll.
  */
-import type { Clock, WakePipes } from '../platform/ports.ts';
+import type { Clock, WakePipes } from '../platform/platform.ts';
 
 /**
  * Time for polls. What other threads do during a yield is left out, because that is often the awaited work (ADR 164).

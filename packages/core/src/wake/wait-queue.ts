@@ -13,7 +13,7 @@
  * @hot
  */
 import { fullFence } from '../buffer/memory-order.ts';
-import type { WakePipe } from '../platform/ports.ts';
+import type { WakePipe } from '../platform/platform.ts';
 
 /** A claimed wake pipe. */
 export interface ClaimedSlot {

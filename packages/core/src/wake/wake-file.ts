@@ -9,7 +9,7 @@
 
 import { isAeronError } from '@aeron/base/internal';
 import type { CountersReader } from '../counters/counters-reader.ts';
-import type { MappedFile, Platform, WakePipeWriter } from '../platform/ports.ts';
+import type { MappedFile, Platform, WakePipeWriter } from '../platform/platform.ts';
 import {
   ASLEEP,
   AWAKE,
@@ -46,30 +46,30 @@ type Ports = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
 export class WakeFile implements WaitQueueFile {
   /** Canonical path of the folder. */
   readonly directory: string;
-  readonly #ports: Ports;
+  readonly #platform: Ports;
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
   readonly #pushes = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
   #userCount = 1;
 
-  private constructor(ports: Ports, directory: string, mapped: MappedFile) {
+  private constructor(platform: Ports, directory: string, mapped: MappedFile) {
     this.directory = directory;
-    this.#ports = ports;
+    this.#platform = platform;
     this.#mapped = mapped;
     this.#words = new Int32Array(mapped.memory, mapped.memoryOffset, FILE_WORDS);
   }
 
   /** @returns undefined if there can be no wake pipes here. @throws AeronError STORAGE_SPACE, FILE_ACCESS. */
-  static create(ports: Ports, aeronDirectory: string): WakeFile | undefined {
-    const directory = `${ports.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
-    ports.files.createDirectories(directory);
+  static create(platform: Ports, aeronDirectory: string): WakeFile | undefined {
+    const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
+    platform.files.createDirectories(directory);
     for (let slot = 0; slot < SLEEPER_COUNT; slot++) {
-      if (ports.wakePipes?.create(`${directory}/${slot}`) !== true) {
+      if (platform.wakePipes?.create(`${directory}/${slot}`) !== true) {
         return undefined;
       }
     }
-    const mapped = ports.mapper.create(`${directory}/wake.dat`, FILE_WORDS * 4, { sparse: false });
-    const file = new WakeFile(ports, directory, mapped);
+    const mapped = platform.mapper.create(`${directory}/wake.dat`, FILE_WORDS * 4, { sparse: false });
+    const file = new WakeFile(platform, directory, mapped);
     for (const name of WAIT_QUEUE_NAMES) {
       namedWaitQueue(file, name).isAnnounced = true;
     }
@@ -78,16 +78,16 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /** @returns undefined if the driver wakes nobody, or if this process can't take part. */
-  static open(ports: Ports, aeronDirectory: string): WakeFile | undefined {
-    const directory = `${ports.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
-    const probe = ports.wakePipes?.open(`${directory}/0`);
+  static open(platform: Ports, aeronDirectory: string): WakeFile | undefined {
+    const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
+    const probe = platform.wakePipes?.open(`${directory}/0`);
     probe?.close();
-    const mapped = probe && tryMap(ports, `${directory}/wake.dat`);
+    const mapped = probe && tryMap(platform, `${directory}/wake.dat`);
     if (
       mapped?.length === FILE_WORDS * 4 &&
       new Int32Array(mapped.memory, mapped.memoryOffset, 1)[0] === WAKE_FILE_VERSION
     ) {
-      return new WakeFile(ports, directory, mapped);
+      return new WakeFile(platform, directory, mapped);
     }
     mapped?.unmap();
     return undefined;
@@ -111,7 +111,7 @@ export class WakeFile implements WaitQueueFile {
   /** Claims a free wake pipe. Its user must close both wake pipe and file. @returns undefined if all are in use. */
   claim(): ClaimedSlot | undefined {
     for (let slot = 0; slot < SLEEPER_COUNT && this.#userCount > 0; slot++) {
-      const wakePipe = this.#ports.wakePipes?.claim(`${this.directory}/${slot}`);
+      const wakePipe = this.#platform.wakePipes?.claim(`${this.directory}/${slot}`);
       if (wakePipe !== undefined) {
         this.#userCount++;
         return { file: this, slot, wakePipe, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
@@ -128,7 +128,7 @@ export class WakeFile implements WaitQueueFile {
     const state = SLEEPERS + slot * SLEEPER_WORDS;
     Atomics.or(this.#words, state + LINE + (key >> 5), 1 << key);
     if (Atomics.exchange(this.#words, state, SIGNALLED) === ASLEEP) {
-      this.#pushes[slot] ??= this.#ports.wakePipes?.open(`${this.directory}/${slot}`);
+      this.#pushes[slot] ??= this.#platform.wakePipes?.open(`${this.directory}/${slot}`);
       this.#pushes[slot]?.wake();
     }
   }

@@ -39,9 +39,9 @@ void runToolProgram({
 });
 
 /** The live screen needs cursor control and a size. Containers and recorders can report a size of 0. */
-function isScreen({ ports }: ToolCall): boolean {
+function isScreen({ platform }: ToolCall): boolean {
   const { isTTY, columns, rows } = process.stdout;
-  return isTTY && columns > 0 && rows > 0 && ports.host.environment['TERM'] !== 'dumb';
+  return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';
 }
 
 /** Arguments take precedence over options. */
@@ -60,7 +60,8 @@ async function live(call: ToolCall, options: StatOptions): Promise<undefined> {
   const { createLogUpdate } = await import('log-update');
   const quitting = new AbortController();
   const signal = AbortSignal.any([call.signal, quitting.signal]);
-  const openTerminal = () => new NodeStatTerminal(createLogUpdate, call.ports.host.environment, () => quitting.abort());
+  const openTerminal = () =>
+    new NodeStatTerminal(createLogUpdate, call.platform.host.environment, () => quitting.abort());
   await liveStat({ ...call, signal }, options, openTerminal);
 }
 

@@ -66,12 +66,12 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
         throw new ConfigurationError(`${way}, this option has no effect: option=${unused}`);
       }
       const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
-      const ports = nodePlatform({ mapping: { provider: mappingProvider } });
-      const found = ports.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(ports.host));
+      const platform = nodePlatform({ mapping: { provider: mappingProvider } });
+      const found = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
       directory = usesDirectory ? found : undefined;
       return program.run(
         {
-          ports,
+          platform,
           directory: found,
           timeoutMs: usesDirectory ? timeoutMs : 0,
           json: call.has('--json'),

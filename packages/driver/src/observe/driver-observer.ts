@@ -17,7 +17,7 @@ import type { AgentState, Count, DriverState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
-import { copyCounters, copyErrorLog, type ObserverPorts, readCncHeader } from './read-cnc.ts';
+import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
 import type { Mark } from './read-marks.ts';
 import { readMembers } from './read-members.ts';
@@ -28,15 +28,15 @@ import { Trends } from './trends.ts';
 const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
 
 export class DriverObserver {
-  readonly #ports: ObserverPorts;
+  readonly #platform: ObserverPlatform;
   readonly #id: string;
   readonly #directory: string;
   #startTimestampMs = 0;
   #trends = new Trends();
   #clients: Clients = new Map();
 
-  constructor(ports: ObserverPorts, id: string, directory: string) {
-    this.#ports = ports;
+  constructor(platform: ObserverPlatform, id: string, directory: string) {
+    this.#platform = platform;
     this.#id = id;
     this.#directory = directory;
   }
@@ -44,16 +44,16 @@ export class DriverObserver {
   /** Never throws: a failure is part of the state. */
   sample(marks: readonly Mark[]): DriverState {
     try {
-      return withFile(this.#ports.files, cncFilePath(this.#directory), (file) => this.#read(file, marks));
+      return withFile(this.#platform.files, cncFilePath(this.#directory), (file) => this.#read(file, marks));
     } catch (error) {
       return unreadableDriver(this.#id, this.#directory, toError(error).message);
     }
   }
 
   #read(file: OpenFile, marks: readonly Mark[]): DriverState {
-    const { files, clock } = this.#ports;
+    const { files, clock } = this.#platform;
     const directory = this.#directory;
-    const header = readCncHeader(this.#ports, file);
+    const header = readCncHeader(this.#platform, file);
     if (header.startTimestampMs !== this.#startTimestampMs) {
       this.#startTimestampMs = header.startTimestampMs;
       this.#trends = new Trends();
@@ -61,7 +61,7 @@ export class DriverObserver {
     }
     const table = copyCounters(file, header);
     this.#trends.beginSample(clock.nanoTime() / NS_PER_MS);
-    this.#clients = readClients(this.#ports, table, this.#clients);
+    this.#clients = readClients(this.#platform, table, this.#clients);
     const sample = { table, marks, trends: this.#trends, clients: this.#clients };
     const losses = ifReadable(() =>
       withFile(files, lossReportPath(directory), (report) =>

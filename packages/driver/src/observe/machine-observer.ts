@@ -5,7 +5,7 @@ import { type Files, NS_PER_MS } from '@aeron/core/internal';
 import { DriverObserver } from './driver-observer.ts';
 import type { DriverState } from './driver-state.ts';
 import { ifReadable, withFile } from './file-copies.ts';
-import { type ObserverPorts, readCncHeader } from './read-cnc.ts';
+import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { type Mark, parentOf, readMark } from './read-marks.ts';
 
 /**
@@ -16,7 +16,7 @@ const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;
 
 export class MachineObserver {
-  readonly #ports: ObserverPorts;
+  readonly #platform: ObserverPlatform;
   readonly #roots: readonly string[];
   readonly #observers = new Map<string, DriverObserver>();
   /** Kept as long as they exist, so that the error log of a crashed server stays visible. */
@@ -27,14 +27,14 @@ export class MachineObserver {
   #nextId = 1;
 
   /** @param directories of drivers, archives or clusters, or directories above them. Empty: every running driver. */
-  constructor(ports: ObserverPorts, directories: readonly string[]) {
-    this.#ports = ports;
+  constructor(platform: ObserverPlatform, directories: readonly string[]) {
+    this.#platform = platform;
     this.#roots = directories.map((directory) => this.#canonical(directory));
   }
 
   /** Rates and durations refer to the earlier calls. */
   sample(): DriverState[] {
-    const { files, clock } = this.#ports;
+    const { files, clock } = this.#platform;
     this.#searchProcesses();
     const named = this.#roots.flatMap((root) => {
       const found = findFilesBelow(files, root);
@@ -58,9 +58,9 @@ export class MachineObserver {
   }
 
   #searchProcesses(): void {
-    const nowMs = this.#ports.clock.nanoTime() / NS_PER_MS;
+    const nowMs = this.#platform.clock.nanoTime() / NS_PER_MS;
     if (++this.#sampleCount >= this.#nextSearch.sample && nowMs >= this.#nextSearch.timeMs) {
-      const paths = new Set([...findMappedFiles(this.#ports.files), ...this.#mappedFiles]);
+      const paths = new Set([...findMappedFiles(this.#platform.files), ...this.#mappedFiles]);
       this.#mappedFiles = [...paths].filter((path) => this.#exists(path));
       this.#nextSearch = { sample: this.#sampleCount + SEARCH_AFTER_SAMPLES, timeMs: nowMs + SEARCH_AFTER_MS };
     }
@@ -86,26 +86,29 @@ export class MachineObserver {
 
   /** Ignores what drivers have left behind earlier. One that stops while it is observed stays. */
   #foundDrivers(): string[] {
-    const ports = this.#ports;
+    const platform = this.#platform;
     const known = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
-    const running = [...usualCncFiles(ports), ...this.#mappedFiles.filter(isCncFile)]
+    const running = [...usualCncFiles(platform), ...this.#mappedFiles.filter(isCncFile)]
       .filter((path) => !this.#observers.has(parentOf(path)) && this.#exists(path))
-      .filter((path) => ifReadable(() => withFile(ports.files, path, (file) => readCncHeader(ports, file).isRunning)));
+      .filter((path) =>
+        ifReadable(() => withFile(platform.files, path, (file) => readCncHeader(platform, file).isRunning)),
+      );
     return [...known, ...running.map((path) => this.#canonical(parentOf(path)))];
   }
 
   #observerOf(directory: string): DriverObserver {
-    const observer = this.#observers.get(directory) ?? new DriverObserver(this.#ports, `d${this.#nextId++}`, directory);
+    const observer =
+      this.#observers.get(directory) ?? new DriverObserver(this.#platform, `d${this.#nextId++}`, directory);
     this.#observers.set(directory, observer);
     return observer;
   }
 
   #exists(path: string): boolean {
-    return ifReadable(() => this.#ports.files.kind(path)) === 'file';
+    return ifReadable(() => this.#platform.files.kind(path)) === 'file';
   }
 
   #canonical(path: string): string {
-    return ifReadable(() => this.#ports.files.canonical(path)) ?? path;
+    return ifReadable(() => this.#platform.files.canonical(path)) ?? path;
   }
 }
 
@@ -132,7 +135,7 @@ function findMappedFiles(files: Files): string[] {
 }
 
 /** Where drivers usually have their file. It need not exist. */
-function usualCncFiles({ files, host }: ObserverPorts): string[] {
+function usualCncFiles({ files, host }: ObserverPlatform): string[] {
   const { temporaryDirectory, environment } = host;
   return [
     ...namesIn(files, '/dev/shm').map((name) => `/dev/shm/${name}`),

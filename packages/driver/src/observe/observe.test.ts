@@ -28,7 +28,7 @@ jest.spyOn(files, 'usableSpace').mockReturnValue(2 ** 40); // a full disk would 
 const list = files.list.bind(files);
 jest.spyOn(files, 'list').mockImplementation((path) => (['/proc', '/dev/shm'].includes(path) ? [] : list(path)));
 let nowMs = 1_000_000;
-const ports = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
+const platform = { files, host, clock: { epochMs: () => nowMs, nanoTime: () => nowMs * 1e6 } };
 let directory: string;
 let driver: StagedDriver;
 let observer: MachineObserver;
@@ -36,7 +36,7 @@ let observer: MachineObserver;
 beforeEach(() => {
   directory = realpathSync(mkdtempSync(join(tmpdir(), 'aeron-observed-')));
   driver = new StagedDriver();
-  observer = new MachineObserver(ports, [directory]);
+  observer = new MachineObserver(platform, [directory]);
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -119,7 +119,7 @@ it.each([
 });
 
 it('finds a running driver, keeps it when it stops, and drops it with its file', () => {
-  observer = new MachineObserver(ports, []);
+  observer = new MachineObserver(platform, []);
   const status = () => observer.sample().find((found) => found.directory === directory)?.status;
   driver.write(files, directory, 0);
   expect(status()).toBeUndefined();

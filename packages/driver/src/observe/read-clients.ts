@@ -5,17 +5,17 @@ import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import type { CounterTable } from './counter-table.ts';
 import type { ClientState } from './driver-state.ts';
 import { ifReadable } from './file-copies.ts';
-import type { ObserverPorts } from './read-cnc.ts';
+import type { ObserverPlatform } from './read-cnc.ts';
 
 export type Clients = ReadonlyMap<number, ClientState>;
 
 /** @param known the result for the sample before. */
-export function readClients(ports: ObserverPorts, table: CounterTable, known: Clients): Clients {
+export function readClients(platform: ObserverPlatform, table: CounterTable, known: Clients): Clients {
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
       const id = counter.keyInt64(0);
       const name = / name=(.*?)(?: version=|$)/.exec(counter.label)?.[1] ?? '';
-      return [id, { id, name, pid: known.get(id)?.pid ?? processOf(ports, counter.referenceId) }];
+      return [id, { id, name, pid: known.get(id)?.pid ?? processOf(platform, counter.referenceId) }];
     }),
   );
 }
@@ -25,7 +25,7 @@ export function clientOf(clients: Clients, id: number): ClientState {
 }
 
 /** @param thread as status/client-thread.ts stores it. */
-function processOf({ files, host }: ObserverPorts, thread: bigint): number | null {
+function processOf({ files, host }: ObserverPlatform, thread: bigint): number | null {
   if (thread === 0n || Number(BigInt.asUintN(32, thread >> 32n)) !== host.pidNamespace) {
     return null;
   }

@@ -26,7 +26,7 @@ import { CounterTable } from './counter-table.ts';
 import { copyRange, copyUsed } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
 
-export type ObserverPorts = Pick<Platform, 'clock' | 'files' | 'host'>;
+export type ObserverPlatform = Pick<Platform, 'clock' | 'files' | 'host'>;
 
 /** As many as a driver has by default. Limits the memory that a corrupt file can ask for. */
 const COUNTERS_MAX = 65_536;
@@ -36,7 +36,7 @@ export interface CncHeader extends CncMetadata {
 }
 
 /** @throws AeronError CNC_NOT_READY, CNC_VERSION or CNC_CORRUPT. */
-export function readCncHeader({ clock, host }: ObserverPorts, file: OpenFile): CncHeader {
+export function readCncHeader({ clock, host }: ObserverPlatform, file: OpenFile): CncHeader {
   const header = copyRange(file, 0, CNC_BLOCK_LENGTH);
   if (cncVersionVolatile(header) === 0) {
     throw new AeronError('CNC_NOT_READY', 'CnC file is empty or not complete yet');

@@ -53,7 +53,7 @@ export function readPrivateKey(files: Files, path: string): string {
   return key;
 }
 
-type WatchPorts = Pick<Platform, 'files' | 'cryptography'>;
+type WatchPlatform = Pick<Platform, 'files' | 'cryptography'>;
 
 interface WatchHooks {
   readonly onError: (error: Error) => void;
@@ -65,15 +65,15 @@ interface WatchHooks {
  * Finds changes of the files. A mistake in one file or line must not keep a revocation in another from taking effect.
  */
 export class KeyFileWatch {
-  readonly #ports: WatchPorts;
+  readonly #platform: WatchPlatform;
   readonly #paths: KeyPaths;
   readonly #hooks: WatchHooks;
   #keys: Keys;
   #peersText: string | undefined;
   #lastProblems: readonly string[] = [];
 
-  constructor(ports: WatchPorts, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
-    this.#ports = ports;
+  constructor(platform: WatchPlatform, paths: KeyPaths, keys: Keys, hooks: WatchHooks) {
+    this.#platform = platform;
     this.#paths = paths;
     this.#keys = keys;
     this.#hooks = hooks;
@@ -82,7 +82,7 @@ export class KeyFileWatch {
   /** Reports a problem once, when it appears. @returns the keys if they may have changed. */
   check(): Keys | undefined {
     const { securityKeyFile, securityPeersFile } = this.#paths;
-    const { files } = this.#ports;
+    const { files } = this.#platform;
     const before = this.#keys;
     const problems: string[] = [];
     const attempt = (read: () => string): string | undefined => {
@@ -120,7 +120,7 @@ export class KeyFileWatch {
 
   #logChanges(before: readonly PeerEntry[], now: readonly PeerEntry[]): void {
     const log = (what: string, entry: PeerEntry): void =>
-      this.#hooks.notice(`key ${what}: ${describePeer(this.#ports.cryptography, entry)}`);
+      this.#hooks.notice(`key ${what}: ${describePeer(this.#platform.cryptography, entry)}`);
     const left = new Map(before.map((entry) => [entry.key, entry]));
     for (const entry of now) {
       const old = left.get(entry.key);

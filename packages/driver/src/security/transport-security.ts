@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Transport security for the sockets of one agent. It wraps the datagram port, so the protocol code does not know about
+ * Transport security for the sockets of one agent. It wraps the datagram API, so the protocol code does not know about
  * it. See ADR 120.
  */
 import { AeronError, type DatagramOptions, type Datagrams } from '@aeron/core/internal';
@@ -10,7 +10,7 @@ import { LinkTable } from './link-table.ts';
 import { SecureSocket } from './secure-socket.ts';
 import { SecureSocketDependencies, type SecurityDependencies } from './secure-socket-dependencies.ts';
 
-/** The part of the datagram port that opens sockets. */
+/** The part of the datagram API that opens sockets. */
 export type SocketSource = Pick<Datagrams, 'open'>;
 
 export class TransportSecurity {

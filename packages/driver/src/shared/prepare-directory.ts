@@ -8,7 +8,7 @@
 import {
   type CncFile,
   cncFilePath,
-  type DriverActivityPorts,
+  type DriverActivityPlatform,
   type DriverLookOptions,
   IMAGES_DIRECTORY,
   isDriverRunning,
@@ -82,17 +82,17 @@ export interface Preparation {
  * aborted.
  */
 export async function prepareDirectory(
-  ports: DriverActivityPorts,
+  platform: DriverActivityPlatform,
   config: DriverConfig,
   preparation: Preparation,
 ): Promise<OwnedDirectory> {
-  const { files } = ports;
+  const { files } = platform;
   const path = config.aeronDirectoryName;
   const kind = files.kind(path);
   if (kind !== 'directory' && kind !== 'none') {
     throw new AeronError('FILE_ACCESS', `aeron.dir must be a directory: aeron.dir=${path}`);
   }
-  removeAbandonedDirectories(ports);
+  removeAbandonedDirectories(platform);
   if (kind === 'directory') {
     if (config.dirWarnIfExists) {
       preparation.notice(`WARNING: ${path} exists`);
@@ -101,7 +101,7 @@ export async function prepareDirectory(
     // Whoever owns a directory can replace the files in it.
     const isForeign = files.isOfOtherUser?.(path) === true;
     if (isForeign && !config.dirDeleteOnStart) {
-      await inspectOldDriver(ports, config, preparation, 'unknown');
+      await inspectOldDriver(platform, config, preparation, 'unknown');
     }
     if (isForeign || config.dirDeleteOnStart) {
       onFiles(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
@@ -110,7 +110,7 @@ export async function prepareDirectory(
   const directory = onFiles(path, 'create', () => OwnedDirectory.lock(files, path));
   try {
     if (kind === 'directory' || directory.lastDriver === 'active') {
-      await inspectOldDriver(ports, config, preparation, directory.lastDriver);
+      await inspectOldDriver(platform, config, preparation, directory.lastDriver);
     }
     onFiles(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
     return directory;
@@ -134,29 +134,29 @@ function refuseOtherFiles(files: Files, directory: string): void {
  * heartbeat decides.
  */
 async function inspectOldDriver(
-  ports: DriverActivityPorts,
+  platform: DriverActivityPlatform,
   config: DriverConfig,
   { notice, signal }: Preparation,
   lastDriver: LastDriver,
 ): Promise<void> {
   const log = config.dirWarnIfExists ? notice : undefined;
   const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
-  const cnc = await mapOldCncFile(ports, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
+  const cnc = await mapOldCncFile(platform, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
     if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
       throw error;
     }
     return undefined;
   });
   try {
-    const hasHeartbeat = cnc !== undefined && isDriverRunning(ports, cnc, config.driverTimeoutMs, log);
+    const hasHeartbeat = cnc !== undefined && isDriverRunning(platform, cnc, config.driverTimeoutMs, log);
     if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
-      const isSeen = lastDriver === 'active' || ports.host.isProcessAlive(cnc?.pid ?? 0);
+      const isSeen = lastDriver === 'active' || platform.host.isProcessAlive(cnc?.pid ?? 0);
       const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
       const details = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
       throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${details}: ${hint}`);
     }
     if (cnc !== undefined) {
-      saveErrors(ports, config, cnc, notice);
+      saveErrors(platform, config, cnc, notice);
     }
   } finally {
     cnc?.close();
@@ -164,12 +164,12 @@ async function inspectOldDriver(
 }
 
 async function mapOldCncFile(
-  ports: DriverActivityPorts,
+  platform: DriverActivityPlatform,
   config: DriverConfig,
   options: DriverLookOptions,
 ): Promise<CncFile | undefined> {
   try {
-    return await mapExistingCncFile(ports, config.aeronDirectoryName, config.driverTimeoutMs, options);
+    return await mapExistingCncFile(platform, config.aeronDirectoryName, config.driverTimeoutMs, options);
   } catch (error) {
     if (isAeronError(error, 'CNC_CORRUPT') || isAeronError(error, 'CNC_VERSION')) {
       throw new AeronError(error.code, `${error.message}: ${HINT}`, { cause: error });
@@ -182,7 +182,7 @@ async function mapOldCncFile(
  * Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing
  * there.
  */
-function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFile, notice: Notice): void {
+function saveErrors(platform: DriverActivityPlatform, config: DriverConfig, cnc: CncFile, notice: Notice): void {
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
@@ -191,7 +191,7 @@ function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFi
     notice(`WARNING: the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
-      notice(`WARNING: Existing errors saved to: ${saveErrorText(ports, directory, report.text)}`);
+      notice(`WARNING: Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
       // Around a mount point, the file system is often read-only.
       notice(`WARNING: Existing errors can't be saved next to: ${directory}\n${report.text}`);

@@ -81,7 +81,7 @@ export class DriverOfTest {
 export class ToolHarness {
   readonly world = new SimulatedWorld(7);
   readonly host = this.world.host(HOST);
-  /** Ports of the tool's process. */
+  /** The platform of the tool's process. */
   readonly platform = this.world.platform(HOST);
   readonly aborting = new AbortController();
   readonly remarks: string[] = [];
@@ -98,7 +98,7 @@ export class ToolHarness {
 
   call(changes: Partial<ToolCall> = {}): ToolCall {
     return {
-      ports: this.platform,
+      platform: this.platform,
       directory: TOOL_DIRECTORY,
       timeoutMs: 0,
       json: false,

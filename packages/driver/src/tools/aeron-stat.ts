@@ -42,7 +42,7 @@ export async function* aeronStat(call: ToolCall, options: StatOptions): AsyncGen
       const snapshot = filtered(view.snapshot(), options.filter);
       yield call.json ? jsonLine(statDocument(snapshot)) : textOf(statLines(snapshot));
       if (options.watch) {
-        await pause(call.ports, options.updateIntervalMs, call.signal);
+        await pause(call.platform, options.updateIntervalMs, call.signal);
       }
     } while (options.watch && !call.signal.aborted);
   } finally {
@@ -63,10 +63,10 @@ const WATCH_MS = LASTING_MS + 2 * SAMPLE_INTERVAL_MS;
 /** @throws AeronError as `openCncFile`. */
 export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
   (await openCncFile(call)).close(); // waits for a driver that is starting, and fails like the other tools
-  const observer = new MachineObserver(call.ports, [call.directory]);
+  const observer = new MachineObserver(call.platform, [call.directory]);
   let drivers = observer.sample();
   for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
-    await pause(call.ports, SAMPLE_INTERVAL_MS, call.signal);
+    await pause(call.platform, SAMPLE_INTERVAL_MS, call.signal);
     if (call.signal.aborted) {
       return;
     }

@@ -28,7 +28,7 @@ export function parseIdleStatus(text: string): number {
 export async function* setControllableIdle(call: ToolCall, status: number): AsyncGenerator<string> {
   const cnc = await openCncFile(call, 'read-write');
   try {
-    checkDriverLives(call.ports, cnc);
+    checkDriverLives(call.platform, cnc);
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     const counterId = findStatusCounter(counters);
     if (counterId === NULL_COUNTER_ID) {

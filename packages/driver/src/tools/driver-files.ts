@@ -5,11 +5,11 @@
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core/internal';
-import type { ToolCall, ToolPorts } from './tool-call.ts';
+import type { ToolCall, ToolPlatform } from './tool-call.ts';
 
 const POLL_INTERVAL_MS = 10;
 
-export type DriverFileCall = Pick<ToolCall, 'ports' | 'directory' | 'timeoutMs' | 'signal'>;
+export type DriverFileCall = Pick<ToolCall, 'platform' | 'directory' | 'timeoutMs' | 'signal'>;
 
 /**
  * Maps the file. Waits until its driver has completed it. The caller closes it.
@@ -18,26 +18,26 @@ export type DriverFileCall = Pick<ToolCall, 'ports' | 'directory' | 'timeoutMs' 
  * MAPPING.
  */
 export async function openCncFile(
-  { ports, directory, timeoutMs, signal }: DriverFileCall,
+  { platform, directory, timeoutMs, signal }: DriverFileCall,
   access: 'read-only' | 'read-write' = 'read-only',
 ): Promise<CncFile> {
   const path = cncFilePath(directory);
-  const deadlineMs = ports.clock.epochMs() + timeoutMs;
+  const deadlineMs = platform.clock.epochMs() + timeoutMs;
   for (;;) {
     try {
-      return mapCncFile(ports, path, { access, acceptOlder: true });
+      return mapCncFile(platform, path, { access, acceptOlder: true });
     } catch (error) {
-      if (!isAeronError(error, 'CNC_NOT_READY') || signal.aborted || ports.clock.epochMs() >= deadlineMs) {
+      if (!isAeronError(error, 'CNC_NOT_READY') || signal.aborted || platform.clock.epochMs() >= deadlineMs) {
         throw error;
       }
     }
-    await pause(ports, POLL_INTERVAL_MS, signal);
+    await pause(platform, POLL_INTERVAL_MS, signal);
   }
 }
 
 /** @throws AeronError DRIVER_TIMEOUT if the file's driver is not running. */
-export function checkDriverLives(ports: ToolPorts, cnc: CncFile): void {
-  if (!isDriverRunning(ports, cnc, DRIVER_TIMEOUT_MS)) {
+export function checkDriverLives(platform: ToolPlatform, cnc: CncFile): void {
+  if (!isDriverRunning(platform, cnc, DRIVER_TIMEOUT_MS)) {
     throw new AeronError('DRIVER_TIMEOUT', goneText(cnc));
   }
 }
@@ -48,7 +48,11 @@ export function goneText({ pid, path }: Pick<CncFile, 'pid' | 'path'>): string {
 }
 
 /** Resolves after `durationMs`, or once `signal` is aborted. */
-export function pause(ports: Pick<ToolPorts, 'scheduler'>, durationMs: number, signal: AbortSignal): Promise<void> {
+export function pause(
+  platform: Pick<ToolPlatform, 'scheduler'>,
+  durationMs: number,
+  signal: AbortSignal,
+): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve();
@@ -56,10 +60,10 @@ export function pause(ports: Pick<ToolPorts, 'scheduler'>, durationMs: number, s
     }
     const end = (): void => {
       signal.removeEventListener('abort', end);
-      ports.scheduler.cancel(timer);
+      platform.scheduler.cancel(timer);
       resolve();
     };
-    const timer = ports.scheduler.after(durationMs, end, true);
+    const timer = platform.scheduler.after(durationMs, end, true);
     signal.addEventListener('abort', end);
   });
 }

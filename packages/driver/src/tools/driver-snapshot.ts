@@ -7,7 +7,7 @@ import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/inter
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
 import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
 import { type DriverFileCall, goneText, openCncFile } from './driver-files.ts';
-import type { ToolCall, ToolPorts } from './tool-call.ts';
+import type { ToolCall, ToolPlatform } from './tool-call.ts';
 
 /** The values in a driver's file at one moment. Times are epoch ms. */
 export interface DriverInfo {
@@ -31,28 +31,28 @@ export interface DriverSnapshot extends DriverInfo {
 const SUSPICIOUS_HEARTBEAT_AGE_MS = 2_000;
 
 export class DriverView {
-  readonly #ports: ToolPorts;
+  readonly #platform: ToolPlatform;
   #cnc: CncFile;
 
-  private constructor(ports: ToolPorts, cnc: CncFile) {
-    this.#ports = ports;
+  private constructor(platform: ToolPlatform, cnc: CncFile) {
+    this.#platform = platform;
     this.#cnc = cnc;
   }
 
   /** @throws AeronError as `openCncFile`. */
   static async open(call: DriverFileCall): Promise<DriverView> {
-    return new DriverView(call.ports, await openCncFile(call));
+    return new DriverView(call.platform, await openCncFile(call));
   }
 
   /** Takes a snapshot. */
   snapshot(): DriverSnapshot {
-    if (this.#ports.clock.epochMs() - heartbeatOf(this.#cnc) > SUSPICIOUS_HEARTBEAT_AGE_MS) {
+    if (this.#platform.clock.epochMs() - heartbeatOf(this.#cnc) > SUSPICIOUS_HEARTBEAT_AGE_MS) {
       this.#followRestart();
     }
     const cnc = this.#cnc;
     const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     return {
-      ...driverInfo(cnc, this.#ports),
+      ...driverInfo(cnc, this.#platform),
       maxCounterId: counters.maxCounterId,
       counters: CounterTable.copyOf(counters).all,
     };
@@ -66,7 +66,7 @@ export class DriverView {
   #followRestart(): void {
     let found: CncFile;
     try {
-      found = mapCncFile(this.#ports, this.#cnc.path, { access: 'read-only', acceptOlder: true });
+      found = mapCncFile(this.#platform, this.#cnc.path, { access: 'read-only', acceptOlder: true });
     } catch (error) {
       if (isAeronError(error)) {
         return; // no driver, or one that is starting: retry at the next snapshot
@@ -107,7 +107,7 @@ export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: Dri
   }
 }
 
-export function driverInfo(cnc: CncFile, { clock }: ToolPorts): DriverInfo {
+export function driverInfo(cnc: CncFile, { clock }: ToolPlatform): DriverInfo {
   const { path, version: cncVersion, pid, startTimestampMs } = cnc;
   return { timestampMs: clock.epochMs(), path, cncVersion, pid, startTimestampMs, heartbeatMs: heartbeatOf(cnc) };
 }

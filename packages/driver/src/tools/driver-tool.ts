@@ -27,7 +27,7 @@ export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGe
       yield call.json ? jsonLine({ pid: info.pid }) : textOf([String(info.pid)]);
       break;
     case 'terminate':
-      if (!requestDriverTermination(call.ports, call.directory)) {
+      if (!requestDriverTermination(call.platform, call.directory)) {
         throw new AeronError('INSUFFICIENT_CAPACITY', `could not send termination request: path=${info.path}`);
       }
       yield call.json ? jsonLine({ pid: info.pid, terminationRequested: true }) : '';
@@ -51,9 +51,9 @@ async function readInfo(call: ToolCall, task: DriverToolTask): Promise<DriverInf
   const cnc = await openCncFile(call);
   try {
     if (task === 'terminate' || task === 'alive') {
-      checkDriverLives(call.ports, cnc);
+      checkDriverLives(call.platform, cnc);
     }
-    return driverInfo(cnc, call.ports);
+    return driverInfo(cnc, call.platform);
   } finally {
     cnc.close();
   }

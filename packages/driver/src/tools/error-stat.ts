@@ -51,7 +51,7 @@ interface FoundErrors {
 async function errorsOfDriver(call: ToolCall): Promise<FoundErrors> {
   const cnc = await openCncFile(call);
   try {
-    if (!isDriverRunning(call.ports, cnc, DRIVER_TIMEOUT_MS)) {
+    if (!isDriverRunning(call.platform, cnc, DRIVER_TIMEOUT_MS)) {
       call.remark(goneText(cnc));
     }
     return { path: cnc.path, title: cncFileLine(cnc.path), errors: distinctErrors(cnc.errorLog) };
@@ -60,8 +60,8 @@ async function errorsOfDriver(call: ToolCall): Promise<FoundErrors> {
   }
 }
 
-function errorsOfFile({ ports }: ToolCall, path: string, offset: number): FoundErrors {
-  const mapped = ports.mapper.map(path, { access: 'read-only' });
+function errorsOfFile({ platform }: ToolCall, path: string, offset: number): FoundErrors {
+  const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     if (offset % LOG_ALIGNMENT !== 0 || offset >= mapped.length) {
       const bounds = `path=${path} length=${mapped.length} alignment=${LOG_ALIGNMENT}`;

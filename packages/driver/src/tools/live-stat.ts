@@ -37,7 +37,7 @@ export async function liveStat(call: ToolCall, options: StatOptions, openTermina
       terminal.onChange((key) => screen.scroll(key));
       while (!call.signal.aborted) {
         screen.look();
-        await pause(call.ports, options.updateIntervalMs, call.signal);
+        await pause(call.platform, options.updateIntervalMs, call.signal);
       }
     } finally {
       terminal.close();

@@ -38,11 +38,11 @@ export interface InspectOptions {
 }
 
 /** @throws AeronError LOG_BUFFER_CORRUPT if the file is not a log; FILE_ACCESS or MAPPING if it can't be read. */
-export function* inspectLog({ ports, json, signal }: ToolCall, options: InspectOptions): Generator<string> {
-  const log = LogBuffers.map(ports.mapper, options.path, 'read-only');
+export function* inspectLog({ platform, json, signal }: ToolCall, options: InspectOptions): Generator<string> {
+  const log = LogBuffers.map(platform.mapper, options.path, 'read-only');
   try {
     const info = logInfo(log);
-    yield json ? jsonLine(logDocument(options.path, info)) : textOf(titleLines(options.path, ports.clock.epochMs()));
+    yield json ? jsonLine(logDocument(options.path, info)) : textOf(titleLines(options.path, platform.clock.epochMs()));
     yield json ? '' : textOf(infoLines(info, options.skipDefaultHeader));
     for (const [index, term] of log.terms.entries()) {
       yield json ? '' : textOf(['', RULE, `Index ${index} Term Data`, '']);

@@ -14,17 +14,17 @@ const HEADER =
  * MAPPING.
  */
 export async function* lossStat(call: ToolCall): AsyncGenerator<string> {
-  const { ports, directory, json } = call;
+  const { platform, directory, json } = call;
   const path = lossReportPath(directory);
-  if (ports.files.kind(path) === 'none') {
+  if (platform.files.kind(path) === 'none') {
     // This waits for a driver that is starting. If none comes, the error below names the report.
     (await openCncFile(call).catch(() => undefined))?.close();
   }
-  if (ports.files.kind(path) === 'none') {
-    const hasDriver = ports.files.kind(cncFilePath(directory)) !== 'none';
+  if (platform.files.kind(path) === 'none') {
+    const hasDriver = platform.files.kind(cncFilePath(directory)) !== 'none';
     throw new AeronError(hasDriver ? 'FILE_ACCESS' : 'CNC_NOT_READY', `Loss report does not exist: ${path}`);
   }
-  const mapped = ports.mapper.map(path, { access: 'read-only' });
+  const mapped = platform.mapper.map(path, { access: 'read-only' });
   try {
     const losses = readLossReport(new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length));
     yield json ? jsonLine({ path, losses }) : textOf(lossLines(losses));

@@ -17,12 +17,12 @@ import {
 } from '@aeron/core/internal';
 import { directorySettings } from '../config/directory-settings.ts';
 
-/** The ports that tools use. */
-export type ToolPorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'scheduler' | 'host'>;
+/** The parts of the platform that tools use. */
+export type ToolPlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'scheduler' | 'host'>;
 
 /** The input of every tool. */
 export interface ToolCall {
-  readonly ports: ToolPorts;
+  readonly platform: ToolPlatform;
   /** Absolute path of the driver's directory. */
   readonly directory: string;
   /** How long to wait for a driver that is starting. */
@@ -57,7 +57,7 @@ function permissionAdvice(): string[] {
 }
 
 /** @returns lines for standard error; undefined if the message of the error says all. */
-export function adviceFor(error: Error, ports: ToolPorts, directory: string | undefined): string[] | undefined {
+export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
   if (PERMISSION_CODES.test(error.message)) {
     return permissionAdvice();
   }
@@ -66,7 +66,7 @@ export function adviceFor(error: Error, ports: ToolPorts, directory: string | un
   }
   switch (error.code) {
     case 'CNC_NOT_READY':
-      return noDriverAdvice(ports, directory);
+      return noDriverAdvice(platform, directory);
     case 'CNC_VERSION':
       return [
         'The driver of this directory has another version of Aeron. Use the tools of that version.',
@@ -82,13 +82,13 @@ export function adviceFor(error: Error, ports: ToolPorts, directory: string | un
   }
 }
 
-function noDriverAdvice(ports: ToolPorts, directory: string): string[] {
+function noDriverAdvice(platform: ToolPlatform, directory: string): string[] {
   const advice = [
     'No media driver has been started in this directory. Start one:',
     `  aeronmd -Daeron.dir=${directory}`,
     'or specify the directory of a running driver: -d <directory>, -Daeron.dir=<directory> or AERON_DIR=<directory>.',
   ];
-  const others = driverDirectoriesNearby(ports.files, directory);
+  const others = driverDirectoriesNearby(platform.files, directory);
   return others.length === 0 ? advice : [...advice, `Other directories with driver files: ${others.join(' ')}`];
 }
 

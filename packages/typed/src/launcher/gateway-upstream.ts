@@ -6,7 +6,7 @@ import type { AeronCluster } from '@aeron/cluster/low-level';
 import { RelayCode, type RelayEventFields } from '@aeron/codecs/cluster';
 import { AeronError, isAeronError } from '@aeron/core';
 import { type CallErrorCode, messageOf } from '@aeron/services/internal';
-import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/ports.ts';
+import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
 const RETRY_DELAY_MS = 1000;
 const NO_LEADER = 'no leader has answered. A majority of the members must run and reach each other';

@@ -21,10 +21,10 @@ const WATCHED_MS = 5000;
 /** Unwatched, it rests 300 times as long as a sample takes, within these limits. */
 const REST = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
-type MonitorPorts = Pick<Platform, 'clock' | 'scheduler'>;
+type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
 
 export class Monitor {
-  readonly #ports: MonitorPorts;
+  readonly #platform: MonitorPlatform;
   readonly #observer: MachineObserver;
   readonly #remotes: readonly RemoteView[];
   readonly #history = new History();
@@ -36,8 +36,8 @@ export class Monitor {
   #lastCostMs = 0;
   #cancelTimer = (): void => undefined;
 
-  constructor(ports: MonitorPorts, observer: MachineObserver, remotes: readonly RemoteView[]) {
-    this.#ports = ports;
+  constructor(platform: MonitorPlatform, observer: MachineObserver, remotes: readonly RemoteView[]) {
+    this.#platform = platform;
     this.#observer = observer;
     this.#remotes = remotes;
   }
@@ -76,7 +76,7 @@ export class Monitor {
       return;
     }
     this.#local = this.#observer.sample();
-    this.#timeMs = Math.max(this.#ports.clock.epochMs(), this.#timeMs + 1); // plots need times in order
+    this.#timeMs = Math.max(this.#platform.clock.epochMs(), this.#timeMs + 1); // plots need times in order
     const drivers = this.#drivers();
     if (Number.isFinite(this.#sampledMs)) {
       this.#history.add(this.#timeMs, measure(drivers)); // the first sample has no rates
@@ -97,7 +97,7 @@ export class Monitor {
   }
 
   #rest(costMs: number): void {
-    const { scheduler } = this.#ports;
+    const { scheduler } = this.#platform;
     // One slow sample says little: the process may have waited for a core.
     const restMs = Math.min(costMs, this.#lastCostMs) * REST.factor;
     this.#lastCostMs = costMs;
@@ -111,7 +111,7 @@ export class Monitor {
   }
 
   #nowMs(): number {
-    return this.#ports.clock.nanoTime() / NS_PER_MS;
+    return this.#platform.clock.nanoTime() / NS_PER_MS;
   }
 }
 

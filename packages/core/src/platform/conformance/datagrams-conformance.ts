@@ -3,7 +3,7 @@
  * Requirements for every datagram transport. All traffic stays on the loopback interface, which real and simulated
  * hosts have.
  */
-import type { DatagramOptions, DatagramSocket, SocketAddress } from '../ports.ts';
+import type { DatagramOptions, DatagramSocket, SocketAddress } from '../platform.ts';
 import { codeOf, eventually, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests that every implementation of the files port must pass. */
-import type { OpenFile } from '../ports.ts';
+/** Tests that every implementation of the files API must pass. */
+import type { OpenFile } from '../platform.ts';
 import { codeOf, eventually, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 
 /** Covers names, contents, open files, directories and error codes. */

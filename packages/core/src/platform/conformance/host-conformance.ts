@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each implementation of the ports for host, clock and diagnostics must do. */
+/** What each implementation of the host, clock and diagnostics APIs must do. */
 import { eventually, type MakeSubject, withSubject } from './subjects.ts';
 
-// Requirements for every implementation of the ports host, names and threads.
+// Requirements for every implementation of the host, names and threads APIs.
 
 const NS_PER_MS = 1_000_000;
 
@@ -243,7 +243,7 @@ export function schedulerConformance(name: string, make: MakeSubject): void {
   });
 }
 
-// Requirements for every implementation of the diagnostics port.
+// Requirements for every implementation of the diagnostics API.
 
 export function diagnosticsConformance(name: string, make: MakeSubject): void {
   describe(`diagnostics: ${name}`, () => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requirements for every implementation of the mapping port. */
+/** Requirements for every implementation of the mapping API. */
 
-import type { MapOptions, MappedFile } from '../ports.ts';
+import type { MapOptions, MappedFile } from '../platform.ts';
 import { SeededRandom } from '../sim/seeded-random.ts';
 import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 

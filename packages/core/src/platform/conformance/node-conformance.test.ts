@@ -8,7 +8,7 @@ import type { DatagramTransportName } from '../node/datagram/choose-transport.ts
 import { type ChooseMapperOptions, chooseMapper } from '../node/mapping/choose-mapper.ts';
 import { loadMmapIo } from '../node/mapping/mmap-io-mapper.ts';
 import { nodePlatform } from '../node/node-platform.ts';
-import type { FileMapper, MappedFile } from '../ports.ts';
+import type { FileMapper, MappedFile } from '../platform.ts';
 import { datagramsConformance } from './datagrams-conformance.ts';
 import { filesConformance } from './files-conformance.ts';
 import {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { NodeFiles } from '../node/files.ts';
-import type { FileMode, Files } from '../ports.ts';
+import type { FileMode, Files } from '../platform.ts';
 import { SimulatedWorld } from '../sim/simulated-world.ts';
 import { pattern } from './subjects.ts';
 

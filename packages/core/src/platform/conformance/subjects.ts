@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subject of a conformance suite: an implementation of the ports, with functions that differ between real and
+ * The subject of a conformance suite: an implementation of the platform, with functions that differ between real and
  * simulated ones. The suites use jest's globals when they are called, not when they are imported.
  */
-import type { Platform } from '../ports.ts';
+import type { Platform } from '../platform.ts';
 
 /** An implementation, prepared for one test. */
 export interface Subject {
@@ -48,7 +48,7 @@ export function withSubject(
   };
 }
 
-/** The ports say where Windows differs. */
+/** The platform's interfaces say where Windows differs. */
 export function isOnWindows({ platform }: Subject): boolean {
   return platform.host.operatingSystem === 'win32';
 }

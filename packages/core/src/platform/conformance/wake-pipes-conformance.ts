@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requirements for every implementation of the wake pipes port. */
-import type { WakePipes } from '../ports.ts';
+/** Requirements for every implementation of the wake pipes API. */
+import type { WakePipes } from '../platform.ts';
 import { eventually, type MakeSubject, type Subject, withSubject } from './subjects.ts';
 
 function newPipe({ platform, directory }: Subject): { wakePipes: WakePipes; path: string } {

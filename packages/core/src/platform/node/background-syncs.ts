@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Syncs and deletes files in the background, in Node's thread pool. */
 import * as fs from 'node:fs';
-import type { FileSync } from '../ports.ts';
+import type { FileSync } from '../platform.ts';
 
 interface Descriptor {
   syncCount: number;

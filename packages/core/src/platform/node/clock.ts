@@ -10,7 +10,7 @@
 
 import { hrtime } from 'node:process';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import type { Clock } from '../ports.ts';
+import type { Clock } from '../platform.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';

@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../ports.ts';
+import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../platform.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
 import { sharedMemoryAllowance, sharedMemoryUsed } from './cgroup.ts';
 import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';

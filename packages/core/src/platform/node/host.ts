@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
-import type { Host, ThreadWatch } from '../ports.ts';
+import type { Host, ThreadWatch } from '../platform.ts';
 import { cgroupMemoryLength } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';

@@ -3,7 +3,7 @@
 import { type LookupAddress, lookup } from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { NameLookup, Names } from '../ports.ts';
+import type { NameLookup, Names } from '../platform.ts';
 
 /** Node gives look-ups half of its thread pool, which has four threads by default. Further ones wait in a queue. */
 const PARALLEL_LOOKUPS = 2;

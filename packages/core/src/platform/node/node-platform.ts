@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The ports of this thread, over Node and the operating system. */
+/** The platform of this thread, over Node and the operating system. */
 import diagnosticsChannel from 'node:diagnostics_channel';
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../ports.ts';
+import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../platform.ts';
 import { NodeClock } from './clock.ts';
 import { BatchTransport } from './datagram/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
@@ -15,7 +15,7 @@ import { NodeNames } from './node-names.ts';
 import { nodeWakePipes } from './node-wake-pipes.ts';
 import { NodeThreads } from './threads.ts';
 
-/** Options of the ports. */
+/** Options of the platform. */
 export interface NodePlatformOptions {
   /** Provider of mapped files; default `auto`. */
   readonly mapping?: ChooseMapperOptions;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import type { Platform, WaitResult, WakePipe, WakePipes } from '../ports.ts';
+import type { Platform, WaitResult, WakePipe, WakePipes } from '../platform.ts';
 import { nodePlatform } from './node-platform.ts';
 
 const LONG_NS = 300e9;

@@ -2,7 +2,7 @@
 /** Wake pipes as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
-import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../ports.ts';
+import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import { tryLock } from './file-lock.ts';
 import { bindKoffi } from './native/bind-koffi.ts';

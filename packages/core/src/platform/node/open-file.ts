@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An open file of the operating system. */
 import * as fs from 'node:fs';
-import type { FileSync, OpenFile } from '../ports.ts';
+import type { FileSync, OpenFile } from '../platform.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
 import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './mapping/reserve-space.ts';

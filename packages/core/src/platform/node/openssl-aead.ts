@@ -5,7 +5,7 @@
  *
  * @hot
  */
-import { AEAD_TAG_LENGTH, type Aead } from '../ports.ts';
+import { AEAD_TAG_LENGTH, type Aead } from '../platform.ts';
 import { bindKoffi } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 

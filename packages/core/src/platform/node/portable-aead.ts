@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** AES-256-GCM through `node:crypto`. It works everywhere, but creates a cipher object for each message. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
-import { AEAD_TAG_LENGTH, type Aead } from '../ports.ts';
+import { AEAD_TAG_LENGTH, type Aead } from '../platform.ts';
 
 const ALGORITHM = 'aes-256-gcm';
 const OPTIONS = { authTagLength: AEAD_TAG_LENGTH } as const;

@@ -2,7 +2,7 @@
 /** Tells how the calling thread has spent its time, so that the cause of a pause can be named. */
 import * as fs from 'node:fs';
 import { PerformanceObserver, performance } from 'node:perf_hooks';
-import type { ThreadTimes, ThreadWatch } from '../ports.ts';
+import type { ThreadTimes, ThreadWatch } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 
 /** Shorter collections explain no pause. */

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import type { ThreadContext, ThreadHandle, Threads } from '../ports.ts';
+import type { ThreadContext, ThreadHandle, Threads } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';

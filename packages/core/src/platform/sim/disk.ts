@@ -4,7 +4,7 @@
  * and names whose directory was synced are still there; the rest may be lost.
  */
 
-import type { FileMode } from '../ports.ts';
+import type { FileMode } from '../platform.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
 import { Inode, type UnsyncedFate } from './inode.ts';
 import type { MemoryPool } from './memory.ts';

@@ -4,7 +4,7 @@
  * reorder them, and has partitions.
  */
 
-import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../ports.ts';
+import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../platform.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import type { EventQueue } from './event-queue.ts';
 import {

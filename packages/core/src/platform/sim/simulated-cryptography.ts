@@ -3,7 +3,7 @@
 
 import { NodeCryptography } from '../node/node-cryptography.ts';
 import { encrypt } from '../node/portable-aead.ts';
-import type { Aead } from '../ports.ts';
+import type { Aead } from '../platform.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
 /** Finds a nonce that is used twice with one key. The counter of a key must rise. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files port of a simulated process, over the disk of its host. */
+/** The files API of a simulated process, over the disk of its host. */
 import { toError } from '@aeron/base/internal';
-import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../ports.ts';
+import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../platform.ts';
 import type { SimulatedDisk } from './disk.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';

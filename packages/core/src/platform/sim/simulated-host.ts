@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated machine with a disk, addresses and processes. The resources of a process are released when it ends. */
-import type { NetworkInterface } from '../ports.ts';
+import type { NetworkInterface } from '../platform.ts';
 import type { SimulatedDisk, UnsyncedFate } from './disk.ts';
 
 const FIRST_PID = 1000;
@@ -88,7 +88,10 @@ export class SimulatedHost {
   }
 }
 
-/** Created by `SimulatedHost.startProcess`. Ports call `assertAlive` in each operation, and `own` for each resource. */
+/**
+ * Created by `SimulatedHost.startProcess`. The platform calls `assertAlive` in each operation, and `own` for each
+ * resource.
+ */
 export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
@@ -111,7 +114,7 @@ export class SimulatedProcess {
     return this.#isAlive;
   }
 
-  /** @throws Error if the process has ended: the test still uses its ports. */
+  /** @throws Error if the process has ended: the test still uses its platform. */
   assertAlive(): void {
     if (!this.#isAlive) {
       throw new Error(`simulated process has ended: host=${this.host.name} pid=${this.pid}`);

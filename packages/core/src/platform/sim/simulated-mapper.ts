@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The mapping port of a simulated process. All mappings of a file on a host share its memory. */
+/** The mapping API of a simulated process. All mappings of a file on a host share its memory. */
 import { AeronError } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, isInside } from '../map-range.ts';
-import type { FileMapper, MapOptions, MappedFile } from '../ports.ts';
+import type { FileMapper, MapOptions, MappedFile } from '../platform.ts';
 import type { Inode } from './inode.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The name service of a simulated world: a table with latency and failures. */
-import type { NameLookup } from '../ports.ts';
+import type { NameLookup } from '../platform.ts';
 import type { EventQueue } from './event-queue.ts';
 import { systemError } from './system-error.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { pattern } from '../conformance/subjects.ts';
-import type { DatagramOptions, DatagramSocket } from '../ports.ts';
+import type { DatagramOptions, DatagramSocket } from '../platform.ts';
 import { SimulatedWorld } from './simulated-world.ts';
 
 const MS = 1_000_000;

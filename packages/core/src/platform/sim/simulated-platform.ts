@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The ports of a simulated process. */
+/** The platform of a simulated process. */
 
 import type {
   Clock,
@@ -18,7 +18,7 @@ import type {
   Platform,
   Scheduler,
   SocketBufferLimits,
-} from '../ports.ts';
+} from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
@@ -217,7 +217,7 @@ class SimulatedDatagrams implements Datagrams {
   }
 }
 
-// The diagnostics port of a simulated process.
+// The diagnostics API of a simulated process.
 
 class SimulatedChannel implements DiagnosticChannel {
   readonly listeners: ((message: unknown) => void)[] = [];

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A datagram socket of a simulated process. Like a real one, it is bound some time after it was opened. */
-import type { DatagramHandler, DatagramOptions, DatagramRunHandler, DatagramSocket, SocketAddress } from '../ports.ts';
+import type {
+  DatagramHandler,
+  DatagramOptions,
+  DatagramRunHandler,
+  DatagramSocket,
+  SocketAddress,
+} from '../platform.ts';
 import { sendEach } from '../send-each.ts';
 import { copyOf } from './memory.ts';
 import { isLoopback, isMulticast, isWildcard } from './network-model.ts';

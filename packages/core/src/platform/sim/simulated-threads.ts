@@ -7,7 +7,7 @@
  * the others, as if it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
  */
 
-import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
+import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The wake pipes of a simulated process. A wake-up takes one turn of the sleeper's event loop. */
-import type { Scheduler, WakePipe, WakePipes, WakePipeWriter } from '../ports.ts';
+import type { Scheduler, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 

@@ -8,7 +8,7 @@
  * the simulated schedulers. In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
  */
 
-import type { NetworkInterface } from '../ports.ts';
+import type { NetworkInterface } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { SimulatedDisk, type UnsyncedFate } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
@@ -52,7 +52,7 @@ export interface SimulatedHostOptions {
 /** Create one per test run. The same seed and the same calls give the same results. */
 export class SimulatedWorld {
   readonly seed: number;
-  /** For the test. Ports have their own generator. */
+  /** For the test. The platforms have their own generator. */
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
@@ -99,7 +99,7 @@ export class SimulatedWorld {
     return this.#hosts.get(name) ?? this.#addHost(name, options);
   }
 
-  /** Starts a process on the host. @returns its ports. */
+  /** Starts a process on the host. @returns its platform. */
   platform(hostName: string, options: SimulatedProcessOptions = {}): SimulatedPlatform {
     const started = this.host(hostName).startProcess();
     return new SimulatedPlatform(started, this.#shared, this.#portRandom.fork(), options);

@@ -19,7 +19,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   EXDEV: 'cross-device link not permitted',
 };
 
-/** Properties that callers of a port can use. */
+/** Properties that callers of the platform can use. */
 export interface SystemError extends Error {
   readonly code: string;
   readonly syscall: string;

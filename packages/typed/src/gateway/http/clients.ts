@@ -14,7 +14,7 @@ import {
   TopicLink,
 } from '@aeron/services/internal';
 import { type OnError, refusal } from '../access/refusal.ts';
-import type { Entrance } from '../relay/ports.ts';
+import type { Entrance } from '../relay/relay-dependencies.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 /** Longer than an election. */

@@ -24,7 +24,7 @@ import {
   resultOf,
 } from '@aeron/services/internal';
 import { refusal } from '../access/refusal.ts';
-import type { Connection, Entrance, Peer } from '../relay/ports.ts';
+import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
 import type { Exchange } from './exchange.ts';
 import { pageOf } from './messages.ts';
 import type { Wanted } from './route.ts';

@@ -7,7 +7,7 @@ import { TrieRouter } from 'hono/router/trie-router';
 import type { Gate } from '../access/gate.ts';
 import { refusal, versionRefusal } from '../access/refusal.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import type { Entrance } from '../relay/ports.ts';
+import type { Entrance } from '../relay/relay-dependencies.ts';
 import { BUILT_IN_ROUTES, encodeSegment, serviceRoutes } from './call-routes.ts';
 import { Clients } from './clients.ts';
 import { RequestError } from './errors.ts';

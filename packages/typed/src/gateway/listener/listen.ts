@@ -18,7 +18,7 @@ import { errorBodyOf, RequestError, statusOf } from '../http/errors.ts';
 import { HttpApi } from '../http/http-api.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { GatewayPlan } from '../plan/plan.ts';
-import type { Entrance } from '../relay/ports.ts';
+import type { Entrance } from '../relay/relay-dependencies.ts';
 import { WebSocketPeer } from './web-socket.ts';
 
 const CHECK_INTERVAL_MS = 1000;

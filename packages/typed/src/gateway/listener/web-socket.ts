@@ -14,7 +14,7 @@ import { type Gate, Visit } from '../access/gate.ts';
 import { asCallError, refusal, textOf } from '../access/refusal.ts';
 import type { Line } from '../access/sockets.ts';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
-import type { Connection, Entrance, Peer } from '../relay/ports.ts';
+import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
 /** All that a client may send before its token is accepted. */

@@ -2,8 +2,8 @@
 import { decodeControlFrame, encodeControlFrame, frameOf, MESSAGE_FRAME, type Place } from '@aeron/services/internal';
 import { encodeRecord } from '@aeron/services/wire/records';
 import fc from 'fast-check';
-import type { UpstreamListener } from './ports.ts';
 import { chooseEvicted, Relay } from './relay.ts';
+import type { UpstreamListener } from './relay-dependencies.ts';
 import { TopicTail } from './topic-tail.ts';
 
 /** A relay whose leader is the test. Each session has the id of its connection, counted from 1. */

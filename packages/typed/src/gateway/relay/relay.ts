@@ -24,7 +24,7 @@ import {
   QUERY,
   QUERY_FRAME,
 } from '@aeron/services/internal';
-import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './ports.ts';
+import type { Connection, Entrance, Peer, RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 import { type Session, type SessionListener, Sessions } from './sessions.ts';
 import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.ts';
 

@@ -15,7 +15,7 @@ import {
   QUERY,
   requestFields,
 } from '@aeron/services/internal';
-import type { RelayHost, Upstream, UpstreamListener } from './ports.ts';
+import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 
 const RETRY_DELAY_MS = 1;
 /** A caller sends about this many bytes in its turn. */

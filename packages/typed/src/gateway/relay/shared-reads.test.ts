@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Outcome, READ_RESULT } from '@aeron/services/internal';
-import type { RelayHost } from './ports.ts';
+import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { SharedReads } from './shared-reads.ts';
 import { TopicTail } from './topic-tail.ts';

@@ -18,7 +18,7 @@ import {
   type ReadResult,
   type Start,
 } from '@aeron/services/internal';
-import type { RelayHost } from './ports.ts';
+import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { TopicTail } from './topic-tail.ts';
 

@@ -5,7 +5,7 @@
  * @hot
  */
 
-import type { SocketAddress } from '../../ports.ts';
+import type { SocketAddress } from '../../platform.ts';
 import { AF_INET, type NativeSockets, SocketName } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
 import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';

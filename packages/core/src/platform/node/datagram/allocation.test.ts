@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allocationPerCall } from '../../../testing/allocation.ts';
 import { pattern } from '../../conformance/subjects.ts';
-import type { SocketAddress } from '../../ports.ts';
+import type { SocketAddress } from '../../platform.ts';
 import { nativeSockets } from '../native/native-sockets.ts';
 import { BatchTransport } from './batch-transport.ts';
 

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import { codeOf, pattern } from '../../conformance/subjects.ts';
-import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../ports.ts';
+import { type DatagramSocket, type SocketAddress, UNBOUNDED_BURST } from '../../platform.ts';
 import { type NativeSockets, nativeSockets } from '../native/native-sockets.ts';
 import { BURST_LENGTH } from './batch-socket.ts';
 import { BatchTransport, type BatchTransportKind } from './batch-transport.ts';

@@ -14,7 +14,7 @@ import {
   type DatagramSocket,
   type SocketAddress,
   UNBOUNDED_BURST,
-} from '../../ports.ts';
+} from '../../platform.ts';
 import type { MemoryAddresses } from '../native/memory-addresses.ts';
 import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, SocketName, systemCallError } from '../native/native-sockets.ts';
 import type { TargetNames } from './address-caches.ts';

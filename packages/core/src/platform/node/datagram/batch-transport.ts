@@ -11,7 +11,7 @@ import type {
   NetworkInterface,
   SocketAddress,
   SocketBufferLimits,
-} from '../../ports.ts';
+} from '../../platform.ts';
 import { MemoryAddresses } from '../native/memory-addresses.ts';
 import { type NativeSockets, nativeSockets, UDP_GRO, UDP_SEGMENT } from '../native/native-sockets.ts';
 import { SourceAddresses, TargetNames } from './address-caches.ts';

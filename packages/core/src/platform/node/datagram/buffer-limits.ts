@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Determines the operating system's limits for socket buffers, by trying them on a socket. */
 import { createSocket, type Socket } from 'node:dgram';
-import type { SocketBufferLimits } from '../../ports.ts';
+import type { SocketBufferLimits } from '../../platform.ts';
 
 const LENGTH_TRIED = 0x7fffffff;
 const UNKNOWN: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Selects the datagram transport: the best one that works on this machine, or the one from the settings. */
 import { AeronError } from '@aeron/base/internal';
-import type { DatagramOptions, DatagramSocket, Datagrams, NetworkInterface, SocketBufferLimits } from '../../ports.ts';
+import type {
+  DatagramOptions,
+  DatagramSocket,
+  Datagrams,
+  NetworkInterface,
+  SocketBufferLimits,
+} from '../../platform.ts';
 import { BatchTransport, type BatchTransportOptions } from './batch-transport.ts';
 import { probeBufferLimits } from './buffer-limits.ts';
 import { type DgramLimits, DgramSocket } from './dgram-socket.ts';

@@ -6,7 +6,7 @@
  *
  * @hot
  */
-import type { DatagramHandler } from '../../ports.ts';
+import type { DatagramHandler } from '../../platform.ts';
 
 /**
  * A ring of this length always has room for one datagram of the maximum length once it is empty, wherever its head is.

@@ -2,7 +2,7 @@
 import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pattern } from '../../conformance/subjects.ts';
-import type { DatagramSocket } from '../../ports.ts';
+import type { DatagramSocket } from '../../platform.ts';
 import { type DgramLimits, DgramSocket } from './dgram-socket.ts';
 
 const LIMITS: DgramLimits = { receiveRingLength: 131_072, receiveCountMax: 8, sendCountMax: 4 };

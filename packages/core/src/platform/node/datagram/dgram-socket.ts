@@ -12,7 +12,7 @@ import {
   type DatagramSocket,
   type SocketAddress,
   UNBOUNDED_BURST,
-} from '../../ports.ts';
+} from '../../platform.ts';
 import { sendEach } from '../../send-each.ts';
 import { DatagramRing } from './datagram-ring.ts';
 import { requireInterface } from './interfaces.ts';
@@ -42,7 +42,7 @@ const CAN_CONNECT = process.platform !== 'win32';
 type LookupCallback = (error: Error | null, address: string, family: number) => void;
 
 /**
- * See the port for its states.
+ * `DatagramSocket` describes its states.
  *
  * @source aeron-driver/UdpChannelTransport
  */

@@ -2,7 +2,7 @@
 /** The active network interfaces. On Linux, sysfs has properties that Node does not report. */
 import * as fs from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import type { NetworkInterface } from '../../ports.ts';
+import type { NetworkInterface } from '../../platform.ts';
 
 const IFF_MULTICAST = 0x1000;
 const SYSFS = '/sys/class/net';

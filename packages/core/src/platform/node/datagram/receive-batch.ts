@@ -8,7 +8,7 @@
  *
  * @hot
  */
-import type { DatagramHandler, DatagramRunHandler } from '../../ports.ts';
+import type { DatagramHandler, DatagramRunHandler } from '../../platform.ts';
 import type { NativeSockets } from '../native/native-sockets.ts';
 import {
   ControlMessage,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Converts socket addresses between text and the kernel's records, with functions of the C library. */
-import type { NetworkInterface, SocketAddress } from '../../ports.ts';
+import type { NetworkInterface, SocketAddress } from '../../platform.ts';
 import type { NativeSockets } from '../native/native-sockets.ts';
 import { AF_INET, AF_INET6, SocketName } from '../native/native-sockets.ts';
 import type { NativeBlock } from './native-block.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens and configures sockets. */
-import type { DatagramOptions, SocketAddress } from '../../ports.ts';
+import type { DatagramOptions, SocketAddress } from '../../platform.ts';
 import * as linux from '../native/native-sockets.ts';
 import { type NativeSockets, systemCallError } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';

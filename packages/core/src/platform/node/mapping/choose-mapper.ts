@@ -5,7 +5,7 @@
  */
 
 import { AeronError } from '@aeron/base/internal';
-import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { needsArena } from './arenas.ts';

@@ -9,7 +9,7 @@
 
 import { AeronError } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
-import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';

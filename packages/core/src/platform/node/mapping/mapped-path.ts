@@ -5,7 +5,7 @@
 import * as fs from 'node:fs';
 import { AeronError } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
-import type { MapOptions } from '../../ports.ts';
+import type { MapOptions } from '../../platform.ts';
 import { type FileAccess, openForWriting } from '../native/file-access.ts';
 import { pageSize } from '../native/native-memory.ts';
 import { reserveSpace } from './reserve-space.ts';

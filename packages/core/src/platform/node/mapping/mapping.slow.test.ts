@@ -11,7 +11,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { codeOf } from '../../conformance/subjects.ts';
-import type { FileMapper } from '../../ports.ts';
+import type { FileMapper } from '../../platform.ts';
 import { chooseMapper } from './choose-mapper.ts';
 import { loadMmapIo, MMAP_IO_LIMIT } from './mmap-io-mapper.ts';
 

@@ -7,7 +7,7 @@
 import { isMainThread } from 'node:worker_threads';
 import { AeronError } from '@aeron/base/internal';
 import { isInside } from '../../map-range.ts';
-import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
+import type { FileMapper, MapOptions, MappedFile } from '../../platform.ts';
 import { loadOptionalModule } from '../native/bind-koffi.ts';
 import type { FileAccess } from '../native/file-access.ts';
 import { nativeMemory } from '../native/native-memory.ts';

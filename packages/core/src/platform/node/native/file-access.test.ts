@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { savedErrorsPath, saveErrorText } from '../../../counters/distinct-error-log.ts';
-import type { Platform } from '../../ports.ts';
+import type { Platform } from '../../platform.ts';
 import { nodePlatform } from '../node-platform.ts';
 
 const CONTENT = Uint8Array.of(1);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The boundary to the operating system. All other code gets these ports passed in, and uses no `node:*` module, socket,
- * file, clock or thread directly. That is why a whole system can run in one thread with virtual time. Each port has a
- * real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that both pass
- * (platform/conformance).
+ * The boundary to the operating system. All other code gets these interfaces passed in, and uses no `node:*` module,
+ * socket, file, clock or thread directly. That is why a whole system can run in one thread with virtual time. Each
+ * interface has a real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that
+ * both pass (platform/conformance).
  */
 import type { Scheduler } from '@aeron/base/internal';
 
@@ -637,7 +637,7 @@ export interface Cryptography {
   aead(key: Uint8Array, isPortable: boolean): Aead;
 }
 
-/** The ports of one thread. */
+/** The interfaces to the operating system, for one thread. */
 export interface Platform {
   readonly clock: Clock;
   readonly files: Files;

@@ -23,7 +23,7 @@ export type DestinationChange = readonly [
 ];
 
 /** What every resource may ask of its client. */
-export interface ClientPort {
+export interface ResourceConductor {
   /** Whether the client is closed or closing. Then only `isClosed` and `reportError` may be used. */
   readonly isClosed: boolean;
   /** The error that has closed the client. Undefined while it is open, and if the application has closed it. */
@@ -48,7 +48,7 @@ export interface ClientPort {
 }
 
 /** What an image needs of its client. */
-export interface ImagePort extends ClientPort {
+export interface ImageConductor extends ResourceConductor {
   /** Makes the driver reject an image at `position`. */
   rejectImage(imageCorrelationId: number, position: number, reason: string, options?: WaitOptions): Promise<void>;
 }

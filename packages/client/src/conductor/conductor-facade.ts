@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What publications, subscriptions, images and counters may ask of their client: see ports.ts for the contract. */
+/**
+ * What publications, subscriptions, images and counters may ask of their client: see resource-conductor.ts for the
+ * contract.
+ */
 
 import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { DeliveryPort, Publication, PublicationPort } from '../publication/publication.ts';
-import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
+import type { DeliveryConductor, Publication, PublicationConductor } from '../publication/publication.ts';
+import type { Subscription, SubscriptionConductor } from '../subscription/subscription.ts';
 import { checkChannel, idOf } from '../waiting/arguments.ts';
-import type { DestinationChange, WaitOptions } from '../waiting/ports.ts';
+import type { DestinationChange, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { Counter, CounterPort } from './counter.ts';
+import type { Counter, CounterConductor } from './counter.ts';
 
 const MAX_REASON_LENGTH = 1023;
 /** How long a log stays mapped after the application has closed its publication or subscription. */
 const EXPLICIT_CLOSE_LINGER_NS = 1_000_000_000;
 
-export class ResourcePort implements PublicationPort, SubscriptionPort, CounterPort {
+export class ConductorFacade implements PublicationConductor, SubscriptionConductor, CounterConductor {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly waits: WaitSchedule;
@@ -39,7 +42,7 @@ export class ResourcePort implements PublicationPort, SubscriptionPort, CounterP
     return this.#conductor.closeReason;
   }
 
-  get deliveries(): DeliveryPort {
+  get deliveries(): DeliveryConductor {
     return this.#conductor.deliveries;
   }
 
