@@ -19,7 +19,7 @@ const pages = ['README.md', ...guides, ...packages];
 const NIGHTLY_GUIDES = [
   'cluster-auction',
   'cluster-backup',
-  'cluster-callbacks',
+  'cluster-services',
   'cluster-containers',
   'cluster-inspecting',
   'cluster-members',

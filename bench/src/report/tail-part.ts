@@ -31,7 +31,7 @@ export const TAIL_ROWS: readonly TailRow[] = [
   row('archive.ours', 'this implementation', 'ours', 'archive'),
   row('archive.nats', 'JetStream', 'nats', 'archive'),
   row('archive.java', 'Java', 'java', 'archive'),
-  row('cluster.raw', 'raw service', 'ours', 'cluster'),
+  row('cluster.raw', 'clustered service', 'ours', 'cluster'),
   row('cluster.typed', 'typed service', 'ours', 'typed'),
   row('cluster.nats', 'JetStream', 'nats', 'cluster'),
   row('cluster.java', 'Java', 'java', 'cluster'),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A plain service with new rules never applies old entries. */
+/** A clustered service with new rules never applies old entries. */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, hasReported, TOGGLE } from './counter-service.ts';
 

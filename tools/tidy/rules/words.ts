@@ -17,6 +17,7 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\bdoors?\b/, 'entry point'],
   [/\b(wiring|surroundings)\b/, 'dependencies'],
   [/\bfacts\b/, 'info, or details'],
+  [/\b(callback|raw|plain) services?\b/, 'clustered service'],
 ];
 
 /** A type that picks parts of the `Platform` ends in `Platform`. */

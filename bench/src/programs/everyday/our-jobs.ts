@@ -37,7 +37,7 @@ const echo = typedCluster
 interface JobOptions {
   /** Rows of the typed service that the calls do not touch, but a snapshot has to write. */
   readonly rowCount?: number;
-  /** For the client of the raw service. */
+  /** For the client of the clustered service. */
   readonly egressChannel?: string;
 }
 
