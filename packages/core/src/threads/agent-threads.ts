@@ -9,7 +9,7 @@ import type { ErrorHandler } from '../agent/agent.ts';
 import type { Platform } from '../platform/platform.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 
-type Ports = Pick<Platform, 'threads' | 'scheduler'>;
+type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
 
 export class AgentThreads {
   /** Resolves with the reason when a thread has crashed. */
@@ -17,7 +17,7 @@ export class AgentThreads {
   readonly #threads: readonly ThreadedServer[];
 
   private constructor(
-    platform: Ports,
+    platform: AgentPlatform,
     plans: readonly ThreadPlan[],
     onError: ErrorHandler,
     notice?: (text: string) => void,
@@ -52,7 +52,7 @@ export class AgentThreads {
    * @throws Error of the first agent that failed to start; the threads are closed then.
    */
   static async start(
-    platform: Ports,
+    platform: AgentPlatform,
     plans: readonly ThreadPlan[],
     onError: ErrorHandler,
     notice?: (text: string) => void,

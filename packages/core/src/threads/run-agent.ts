@@ -121,18 +121,18 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
 // and files that are synced in the background. While there is nothing of that kind, the thread may block instead of
 // returning to the event loop, which idles at half the cost and with finer times than timers have.
 
-type Ports = Pick<Platform, 'datagrams' | 'names' | 'files'>;
+type AgentPlatform = Pick<Platform, 'datagrams' | 'names' | 'files'>;
 
 export class EventLoopUse {
   /** The platform for the agents. It does the same as the given one, and tracks what is in use. */
   readonly platform: Pick<Platform, 'datagrams' | 'names'>;
   /** Called when a datagram arrives at a socket without waiting datagrams. */
   onReadable: () => void = () => undefined;
-  readonly #platform: Ports;
+  readonly #platform: AgentPlatform;
   #sockets: DatagramSocket[] = [];
   #lookups: NameLookup[] = [];
 
-  constructor(platform: Ports) {
+  constructor(platform: AgentPlatform) {
     const { datagrams, names } = platform;
     this.#platform = platform;
     this.platform = {

@@ -26,7 +26,7 @@ const TIMER_SLACK_NS = 50_000;
 /** Long parks follow each other without a duty cycle for at most this time. */
 const REST_NS = 100_000_000;
 
-type Ports = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
+type AgentPlatform = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
 
 export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
@@ -50,7 +50,7 @@ export class ThreadOwnerRunner {
   readonly #agent: Agent;
   readonly #sleeper: Sleeper | undefined;
   readonly #onWake = (): void => this.wake();
-  readonly #platform: Ports;
+  readonly #platform: AgentPlatform;
   readonly #slice = (): void => this.#runSlice();
   #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
   #isStopping = false;
@@ -65,7 +65,7 @@ export class ThreadOwnerRunner {
    */
   #isAtRest = false;
 
-  constructor(options: ThreadOwnerOptions, platform: Ports) {
+  constructor(options: ThreadOwnerOptions, platform: AgentPlatform) {
     this.#invoker = new AgentInvoker(options);
     this.#idleStrategy = options.idleStrategy;
     this.#needsEventLoop = options.needsEventLoop ?? (() => false);

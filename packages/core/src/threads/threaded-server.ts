@@ -37,7 +37,7 @@ export interface ThreadHandlers {
   readonly onFailure: (failure: Error, hasClosed: boolean) => void;
 }
 
-type Ports = Pick<Platform, 'threads' | 'scheduler'>;
+type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
 
 /**
  * Starts a server in a worker thread, whose module calls `serveServerThread`. Resolves when the server runs.
@@ -45,7 +45,7 @@ type Ports = Pick<Platform, 'threads' | 'scheduler'>;
  * @throws Error that the server failed to start with.
  */
 export function startServerThread(
-  platform: Ports,
+  platform: AgentPlatform,
   plan: ThreadPlan,
   handlers: ThreadHandlers,
 ): Promise<ThreadedServer> {
@@ -59,7 +59,7 @@ export class ThreadedServer {
   readonly closed: Promise<void>;
   /** Resolves when the thread is ready. Rejects if it has failed to start. */
   readonly started: Promise<ThreadedServer>;
-  readonly #platform: Ports;
+  readonly #platform: AgentPlatform;
   readonly #role: ThreadRole;
   readonly #thread: ThreadHandle;
   readonly #agentThreads: ThreadRelay;
@@ -73,7 +73,7 @@ export class ThreadedServer {
   #hasExited = false;
   #closeTimer: unknown;
 
-  constructor(platform: Ports, role: ThreadRole, { name, module, data }: ThreadPlan, handlers: ThreadHandlers) {
+  constructor(platform: AgentPlatform, role: ThreadRole, { name, module, data }: ThreadPlan, handlers: ThreadHandlers) {
     const thread = platform.threads.spawn(name, module, data);
     this.#role = role;
     this.#platform = platform;

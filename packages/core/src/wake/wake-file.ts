@@ -41,18 +41,18 @@ const SLEEPERS = CLIENTS + CLIENT_COUNT;
 const SLEEPER_WORDS = LINE + KEY_WORDS;
 const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
 
-type Ports = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
+type WakeFilePlatform = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
 
 export class WakeFile implements WaitQueueFile {
   /** Canonical path of the folder. */
   readonly directory: string;
-  readonly #platform: Ports;
+  readonly #platform: WakeFilePlatform;
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
   readonly #pushes = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
   #userCount = 1;
 
-  private constructor(platform: Ports, directory: string, mapped: MappedFile) {
+  private constructor(platform: WakeFilePlatform, directory: string, mapped: MappedFile) {
     this.directory = directory;
     this.#platform = platform;
     this.#mapped = mapped;
@@ -60,7 +60,7 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /** @returns undefined if there can be no wake pipes here. @throws AeronError STORAGE_SPACE, FILE_ACCESS. */
-  static create(platform: Ports, aeronDirectory: string): WakeFile | undefined {
+  static create(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     platform.files.createDirectories(directory);
     for (let slot = 0; slot < SLEEPER_COUNT; slot++) {
@@ -78,7 +78,7 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /** @returns undefined if the driver wakes nobody, or if this process can't take part. */
-  static open(platform: Ports, aeronDirectory: string): WakeFile | undefined {
+  static open(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     const probe = platform.wakePipes?.open(`${directory}/0`);
     probe?.close();
@@ -192,7 +192,7 @@ export function announcedCounterWaitQueue(
   return waitQueue;
 }
 
-function tryMap({ mapper }: Ports, path: string): MappedFile | undefined {
+function tryMap({ mapper }: WakeFilePlatform, path: string): MappedFile | undefined {
   try {
     return mapper.map(path, { access: 'read-write' });
   } catch (error) {
