@@ -40,7 +40,6 @@ const functionCalls: Workload = {
       name: 'function calls for one typed command, in three members and the client',
       unit: 'calls',
       isMoreBetter: false,
-      targets: { '': { atMost: 4000 } },
     },
   ],
   run: ({ scale: { warmUpMs, windowMs } }) =>

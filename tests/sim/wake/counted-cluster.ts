@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The program behind ledger.ts. Three simulated nodes, in the threads of real ones, serve one client. It prints what
- * each stage does for a lone command, for a MiB of a topic under load, and for a lone command beside idle clients and
- * recordings.
+ * The program behind costs.ts. Three simulated nodes, in the threads of real ones, serve one client. It prints what
+ * each folder of the packages does for a lone command, for a MiB of a topic under load, and for a lone command beside
+ * idle clients and recordings.
  */
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { ClusterClient, ClusteredServiceContainer, ConsensusModule } from '@aeron/cluster';
@@ -12,8 +12,7 @@ import { connect, defineService, table } from '@aeron/typed';
 import * as v from 'valibot';
 import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
 import { serviceOfRules } from '../../../packages/typed/src/service/typed-service.ts';
-import type { Ledger } from './ledger-stages.ts';
-import { startMeters } from './meters.ts';
+import { type Costs, startMeters } from './meters.ts';
 import { SleepyWorld } from './sleepy-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
@@ -94,7 +93,7 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
 }
 
-async function countCommands(): Promise<Ledger> {
+async function countCommands(): Promise<Costs> {
   await world.within(1000, client.echo(MESSAGE));
   await world.pass(1000);
   meters.begin();
@@ -105,7 +104,7 @@ async function countCommands(): Promise<Ledger> {
   return meters.end(COMMAND_COUNT);
 }
 
-async function countLoad(): Promise<Ledger> {
+async function countLoad(): Promise<Costs> {
   const topic = await world.within(1000, client.topic('load'));
   let leftCount = 0;
   const loop = async (): Promise<void> => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts what the stages do in a bundled simulation. V8's coverage gives the function calls. Wrappers around the ports
- * and the copying functions give the rest, and find the stage on the stack. The product has no hook for any of it.
+ * Counts what our code does in a bundled simulation. Wrappers around the ports and the copying functions count the
+ * operations, and find the calling folder on the stack. The product has no hook for any of it.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
@@ -12,9 +12,21 @@ import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
 import { SimulatedFiles } from '../../../packages/core/src/platform/sim/simulated-files.ts';
 import { SimulatedSocket } from '../../../packages/core/src/platform/sim/simulated-socket.ts';
 import { SimulatedWakePipes } from '../../../packages/core/src/platform/sim/simulated-wake-pipes.ts';
-import { type Ledger, MEASURES, type Measure, STAGES, type Stage } from './ledger-stages.ts';
 
+export type Measure = keyof typeof NO_COST;
+
+/** The sums over three members and their client, for one command or one MiB. */
+export interface Costs {
+  /** By the folder that has caused them, such as `driver/sender`. */
+  readonly byFolder: Record<string, Record<Measure, number>>;
+  /** Only for comparing two runs of the same code. */
+  readonly functionCalls: number;
+}
+
+const NO_COST = { visits: 0, systemCalls: 0, fileCalls: 0, wakeUps: 0, bytes: 0 };
 const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
+/** Buffers, counters, codecs, publications and images. What they do counts for their callers. */
+const SHARED_CODE = /^(base|core|codecs|client)\//;
 /** A thread that has run no job for longer than two turns of its event loop has slept. */
 const SLEEP_NS = 25_000;
 const FILE_CALLS = ['length', 'linkCount', 'read', 'write', 'allocate', 'truncate', 'startSync', 'syncData', 'close'];
@@ -23,11 +35,20 @@ const FILE_CALLS = ['length', 'linkCount', 'read', 'write', 'allocate', 'truncat
 type Untyped = any;
 
 /** Call it before the first node starts. @param url of the bundle. */
-export function startMeters(url: string, world: SimulatedWorld): { begin(): void; end(divisor: number): Ledger } {
+export function startMeters(url: string, world: SimulatedWorld): { begin(): void; end(divisor: number): Costs } {
   const takeCalls = countFunctionCalls((each) => each === url);
   const files = new BundledFiles(url);
-  let ledger: Ledger | undefined;
+  let byFolder: Costs['byFolder'] | undefined;
   let isWrapped = false;
+
+  const count = (folder: string | undefined, cost: Cost): void => {
+    if (byFolder !== undefined && folder !== undefined) {
+      byFolder[folder] ??= { ...NO_COST };
+      for (const [measure, amount] of Object.entries(cost)) {
+        byFolder[folder][measure as Measure] += amount;
+      }
+    }
+  };
 
   /** Only the outermost wrapped function counts, so the simulation's own copies do not. */
   const wrap = (
@@ -42,9 +63,8 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
       try {
         const result = original.apply(this, args);
         const amounts = cost(args, result, this);
-        const row = isOutermost ? ledger?.[files.callingStage() as Stage] : undefined;
-        for (const [measure, amount] of row === undefined ? [] : Object.entries(amounts)) {
-          (row as Record<string, number>)[measure] = (row?.[measure as Measure] ?? 0) + amount;
+        if (isOutermost && byFolder !== undefined) {
+          count(files.callingFolder(), amounts);
         }
         return result;
       } finally {
@@ -59,10 +79,8 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
   const { poll } = SimulatedSocket.prototype;
   SimulatedSocket.prototype.poll = function (handler, context, limit, onRun) {
     const length = poll.call(this, handler, context, limit, onRun);
-    const row = ledger?.[files.callingStage() as Stage];
-    if (row !== undefined) {
-      row.systemCalls++;
-      row.bytes += length;
+    if (byFolder !== undefined) {
+      count(files.callingFolder(), { systemCalls: 1, bytes: length });
     }
     return length;
   };
@@ -70,11 +88,11 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
   const lastVisitsNs = new Map<unknown, number>();
   const { add } = Schedule.prototype;
   Schedule.prototype.add = function (work, options) {
-    const stage = files.callingStage() ?? 'schedule';
+    const folder = files.callingFolder() ?? 'other';
     const doWork: JobWork['doWork'] = (now) => {
-      if (ledger !== undefined) {
-        ledger[stage].visits++;
-        ledger[stage].wakeUps += world.nowNs - (lastVisitsNs.get(this.watches) ?? 0) > SLEEP_NS ? 1 : 0;
+      if (byFolder !== undefined) {
+        const hasSlept = world.nowNs - (lastVisitsNs.get(this.watches) ?? 0) > SLEEP_NS;
+        count(folder, { visits: 1, wakeUps: hasSlept ? 1 : 0 });
         lastVisitsNs.set(this.watches, world.nowNs);
       }
       return work.doWork(now);
@@ -85,18 +103,18 @@ export function startMeters(url: string, world: SimulatedWorld): { begin(): void
   return {
     begin() {
       takeCalls();
-      ledger = mapValues(STAGES, () => mapValues(MEASURES, () => 0));
+      byFolder = {};
     },
     end(divisor) {
-      const counted = ledger as Ledger;
-      ledger = undefined;
-      for (const [key, count] of Object.entries(takeCalls())) {
-        const stage = files.stageAt(Number(key.split(':').at(-1)));
-        if (stage !== undefined) {
-          counted[stage].calls += count;
-        }
-      }
-      return mapValues(counted, (row) => mapValues(row, (value) => value / divisor));
+      const counted = byFolder ?? {};
+      byFolder = undefined;
+      const functionCalls = Object.entries(takeCalls())
+        .filter(([key]) => files.folderAt(Number(key.split(':').at(-1))) !== undefined)
+        .reduce((sum, [, callCount]) => sum + callCount, 0);
+      return {
+        byFolder: mapValues(counted, (row) => mapValues(row, (value) => value / divisor)),
+        functionCalls: functionCalls / divisor,
+      };
     },
   };
 }
@@ -154,36 +172,36 @@ function wrapPlatform(wrap: Wrap): void {
 /** The bundler puts the path of each file before its code. */
 class BundledFiles {
   readonly #url: string;
-  readonly #starts: { readonly offset: number; readonly stage: Stage | undefined }[];
+  readonly #starts: { readonly offset: number; readonly folder: string | undefined }[];
 
   constructor(url: string) {
     this.#url = url;
     this.#starts = Array.from(readFileSync(new URL(url), 'utf8').matchAll(/^\/\/ (\S+\.ts)$/gm), (match) => {
       const path = match[1] as string;
-      const [stage] = Object.entries(STAGES).find(([, files]) => files.test(path.replace('packages/', ''))) ?? [];
-      return { offset: match.index, stage: OUR_CODE.test(path) ? (stage as Stage) : undefined };
+      const [, name, , folder] = path.split('/');
+      return { offset: match.index, folder: OUR_CODE.test(path) ? `${name}/${folder}` : undefined };
     });
   }
 
   /** @returns undefined for the code of tests and of the simulation. */
-  stageAt(offset: number): Stage | undefined {
-    return this.#starts.findLast((start) => start.offset <= offset)?.stage;
+  folderAt(offset: number): string | undefined {
+    return this.#starts.findLast((start) => start.offset <= offset)?.folder;
   }
 
-  /** The nearest stage on the stack. @returns undefined if the simulation has called. */
-  callingStage(): Stage | undefined {
+  /** The nearest folder on the stack that is not shared code. @returns undefined if the simulation has called. */
+  callingFolder(): string | undefined {
     const { prepareStackTrace, stackTraceLimit } = Error;
     Object.assign(Error, { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: 16 });
     const sites = new Error().stack as unknown as NodeJS.CallSite[];
     Object.assign(Error, { prepareStackTrace, stackTraceLimit });
     // The first two are this function and its wrapper.
     for (const site of sites.slice(2).filter((each) => each.getFileName() === this.#url)) {
-      const stage = this.stageAt(site.getPosition());
-      if (stage !== 'mechanism' && stage !== 'schedule') {
-        return stage;
+      const folder = this.folderAt(site.getPosition());
+      if (folder === undefined || !SHARED_CODE.test(folder)) {
+        return folder;
       }
     }
-    return 'schedule';
+    return 'other';
   }
 }
 

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes the ledger. The program is bundled, because jest and tsx add calls of their own. */
+/** Counts what the replicated path costs. See ADR 265. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import type { Ledger } from './ledger-stages.ts';
+import type { Costs, Measure } from './meters.ts';
 
-export interface Ledgers extends Record<'alone' | 'mebibyte' | 'crowded', Ledger> {
+export interface CostTables extends Record<'alone' | 'mebibyte' | 'crowded', Costs> {
   readonly errors: readonly string[];
 }
 
-/** @param root of the repository. */
-export function takeLedgers(root: string): Ledgers {
+export function totalOf({ byFolder }: Costs, measure: Measure): number {
+  return Object.values(byFolder).reduce((sum, row) => sum + row[measure], 0);
+}
+
+/** The program is bundled, because jest and tsx add calls of their own. @param root of the repository. */
+export function countCosts(root: string): CostTables {
   const outfile = join(root, '.build', 'counted-cluster', 'main.mjs');
   const entryPoints = [join(root, 'tests', 'sim', 'wake', 'counted-cluster.ts')];
   const sources = { entryPoints, absWorkingDir: root, tsconfig: join(root, 'tsconfig.json') };

@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Prints the ledger as Markdown: `npm run script -- tests/sim/wake/print-ledger.ts`. */
+/** Prints the cost table as Markdown: `npm run script -- tests/sim/wake/print-costs.ts`. */
 import { fileURLToPath } from 'node:url';
-import { takeLedgers } from './ledger.ts';
-import { type Ledger, MEASURES, type Measure, totalOf } from './ledger-stages.ts';
+import { countCosts, totalOf } from './costs.ts';
+import type { Costs, Measure } from './meters.ts';
+
+const MEASURES: Record<Measure, string> = {
+  visits: 'visits of jobs',
+  systemCalls: 'system calls',
+  fileCalls: 'of those on files',
+  wakeUps: 'wake-ups',
+  bytes: 'bytes touched',
+};
 
 const measures = Object.keys(MEASURES) as Measure[];
-const { alone, mebibyte, errors } = takeLedgers(fileURLToPath(new URL('../../..', import.meta.url)));
+const { alone, mebibyte, errors } = countCosts(fileURLToPath(new URL('../../..', import.meta.url)));
 print('one typed command', alone, { name: 'bytes touched', length: 1 });
 print('one MiB under load', mebibyte, { name: 'MiB touched', length: 1024 ** 2 });
 for (const error of errors) {
   console.error(error);
 }
 
-function print(title: string, ledger: Ledger, unit: { readonly name: string; readonly length: number }): void {
+function print(title: string, costs: Costs, unit: { readonly name: string; readonly length: number }): void {
   const line = (cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
   const figures = (sumOf: (measure: Measure) => number): string[] =>
     measures
@@ -20,9 +28,9 @@ function print(title: string, ledger: Ledger, unit: { readonly name: string; rea
       .map((value) => value.toLocaleString('en', { maximumFractionDigits: value < 20 ? 1 : 0 }));
   line([title, ...Object.values({ ...MEASURES, bytes: unit.name })]);
   line(['---', ...measures.map(() => '---:')]);
-  for (const [stage, row] of Object.entries(ledger)) {
-    line([stage, ...figures((measure) => row[measure])]);
+  for (const [folder, row] of Object.entries(costs.byFolder).sort(([a], [b]) => a.localeCompare(b))) {
+    line([folder, ...figures((measure) => row[measure])]);
   }
-  line(['**all**', ...figures((measure) => totalOf(ledger, measure))]);
+  line(['**all**', ...figures((measure) => totalOf(costs, measure))]);
   console.log();
 }

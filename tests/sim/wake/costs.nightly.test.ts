@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, this feature is tested by wake/cluster-wake-ups and the allocation tests, without these bounds.
+/** The cost of the replicated path as counts, which are the same on each machine. See ADR 265. */
+import { join } from 'node:path';
+import { type CostTables, countCosts, totalOf } from './costs.ts';
+import type { Measure } from './meters.ts';
+
+const MIB = 1024 ** 2;
+/** Heartbeats and timeouts of idle streams take a fixed share of the time, and so add a little to each command. */
+const MAX_GROWTH = 1.1;
+/**
+ * The sums over three members and their client. `print-costs.ts` shows which folder has grown. Function calls have no
+ * bound, because a refactoring changes their number.
+ */
+const BOUNDS: [table: 'alone' | 'mebibyte', measure: Measure, bound: number][] = [
+  ['alone', 'visits', 41],
+  ['alone', 'systemCalls', 28],
+  ['alone', 'fileCalls', 11],
+  ['alone', 'wakeUps', 13],
+  ['mebibyte', 'visits', 150],
+  ['mebibyte', 'systemCalls', 190],
+  ['mebibyte', 'wakeUps', 28],
+  ['mebibyte', 'bytes', 42 * MIB],
+];
+
+let tables: CostTables;
+
+beforeAll(() => {
+  tables = countCosts(join(__dirname, '..', '..', '..'));
+  expect(tables.errors).toEqual([]);
+}, 600_000);
+
+it.each(BOUNDS)('the cost table %s has few %s', (name, measure, bound) => {
+  expect(totalOf(tables[name], measure)).toBeGreaterThan(bound / 4);
+  expect(totalOf(tables[name], measure)).toBeLessThanOrEqual(bound);
+});
+
+// Both counts come from the same code, so a refactoring changes them alike.
+it('idle clients and recordings add few function calls to a command', () => {
+  expect(tables.alone.functionCalls).toBeGreaterThan(0);
+  expect(tables.crowded.functionCalls).toBeLessThanOrEqual(MAX_GROWTH * tables.alone.functionCalls);
+});
