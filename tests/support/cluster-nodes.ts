@@ -17,6 +17,7 @@ import { LONG_LEADER_TIMEOUTS, LONG_TIMEOUT_MS, LONG_TIMEOUTS } from './timeouts
 import { until } from './until.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../packages/cluster/dist/bin/aeron-cluster.js', import.meta.url));
+const TOPICS_PROGRAM = fileURLToPath(new URL('../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
 const AERONMD = fileURLToPath(new URL('../../packages/driver/dist/bin/aeronmd.js', import.meta.url));
 const SERVICE = fileURLToPath(new URL('../system/programs/ledger-service.mjs', import.meta.url));
 const SHARED_MEMORY = '/dev/shm';
@@ -42,6 +43,9 @@ const SETTINGS = {
 
 type Properties = Readonly<Record<string, string>>;
 
+/** The options of `serve`, and whatever else the program of a node reads. */
+type ServeArgument = Readonly<Record<string, unknown>> & { readonly properties?: object | undefined };
+
 export interface ClusterNodesOptions {
   /** Default: 3. */
   readonly count?: number;
@@ -52,11 +56,16 @@ export interface ClusterNodesOptions {
   readonly environment?: Properties;
   /** Where the files go. Default: shared memory. */
   readonly parentFolder?: string;
+  /**
+   * Lets the nodes of `serve` and `serveTopics` choose their driver directories, as in production. `status` can't read
+   * such a node, and only an orderly stop deletes the directory. Default: the directory lies in `folder`.
+   */
+  readonly hasShippedDriverDirectories?: boolean;
   /** Default: `runProgram`. */
   readonly launcher?: Launcher;
 }
 
-/** Starts a node by `runProgram`, `run` or `attach`. */
+/** Starts a node by `runProgram`, `serveTopics`, `serve`, `run` or `attach`. */
 export type Launcher = (nodes: ClusterNodes, memberId: number) => Promise<void>;
 
 /** The parts of a node that run in a process which `ClusterNodes` has not started, such as a JVM. */
@@ -177,6 +186,31 @@ export class ClusterNodes implements AsyncDisposable {
     await this.until(() => child.stdout.includes('node is running'), `node ${memberId} starts`);
   }
 
+  /**
+   * Runs `aeron-topics serve` as a node, and does not wait. The node has the shipped defaults, except for `properties`.
+   *
+   * @param program path of `aeron-topics`, if the node is to run another build.
+   */
+  serveTopics(memberId: number, args: readonly string[] = [], program = TOPICS_PROGRAM): Child {
+    const place = [`--self=${this.addresses[memberId]}`, `--directory=${this.directory(memberId)}`];
+    const isFounder = !args.some((arg) => arg.startsWith('--join'));
+    const peers = isFounder && this.addresses.length > 1 ? [`--peers=${this.addresses}`] : [];
+    const defines = definesOf(this.#serveProperties(memberId));
+    return this.run(memberId, program, ['serve', ...place, ...peers, ...defines, ...args]);
+  }
+
+  /**
+   * Runs a program as a node that passes its argument, which is JSON, to `serve`. It does not wait. The node has the
+   * shipped defaults, except for `properties`.
+   *
+   * @param options add to or replace `self`, `directory` and `properties`.
+   */
+  serve(memberId: number, script: string, options: ServeArgument = {}, childOptions: ChildOptions = {}): Child {
+    const place = { self: this.addresses[memberId], directory: this.directory(memberId) };
+    const properties = { ...this.#serveProperties(memberId), ...options.properties };
+    return this.run(memberId, script, [JSON.stringify({ ...place, ...options, properties })], childOptions);
+  }
+
   /** Runs another program as a node. */
   run(memberId: number, script: string, args: readonly string[], options: ChildOptions = {}): Child {
     const child = this.#spawn(script, args, options);
@@ -191,7 +225,7 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** Runs `aeron-cluster node` with the settings of a member. Nobody watches the process, but `close` kills it. */
   spawn(memberId: number, properties: Properties = {}, args: readonly string[] = []): Child {
-    const defines = Object.entries({
+    const defines = definesOf({
       ...SETTINGS,
       'aeron.dir': this.directory(memberId, 'driver'),
       'aeron.archive.dir': this.directory(memberId, 'archive'),
@@ -200,7 +234,7 @@ export class ClusterNodes implements AsyncDisposable {
       'aeron.cluster.member.id': String(memberId),
       ...this.properties,
       ...properties,
-    }).map(([name, value]) => `-D${name}=${value}`);
+    });
     const parts = args.includes('--parts') ? args[args.indexOf('--parts') + 1] : undefined;
     const service = parts === undefined || parts.includes('service') ? [this.#options.service ?? SERVICE] : [];
     return this.#spawn(PROGRAM, ['node', ...service, ...defines, ...args]);
@@ -236,6 +270,11 @@ export class ClusterNodes implements AsyncDisposable {
   /** Ends a node in order. @returns the end of its own process, if it has one. */
   stop(memberId: number): Promise<Ended | undefined> {
     return this.#end(memberId, 'stop');
+  }
+
+  /** Ends all nodes in order, so that each also deletes a driver directory that lies outside `folder`. */
+  async stopAll(): Promise<void> {
+    await Promise.all(this.runningIds.map((memberId) => this.stop(memberId)));
   }
 
   /** Deletes all files of a node that does not run. */
@@ -327,6 +366,12 @@ export class ClusterNodes implements AsyncDisposable {
     return this.close();
   }
 
+  #serveProperties(memberId: number): Properties {
+    return this.#options.hasShippedDriverDirectories
+      ? this.properties
+      : { 'aeron.dir': this.directory(memberId, 'driver'), ...this.properties };
+  }
+
   #add(memberId: number, parts: RunningNode): void {
     this.#nodes.set(memberId, { ...this.#nodes.get(memberId), ...parts });
   }
@@ -345,11 +390,7 @@ export class ClusterNodes implements AsyncDisposable {
 
   async #startDriver(): Promise<string> {
     const directory = join(this.folder, 'client');
-    const defines = Object.entries({ ...DRIVER_SETTINGS, 'aeron.dir': directory });
-    const driver = this.#spawn(
-      AERONMD,
-      defines.map(([name, value]) => `-D${name}=${value}`),
-    );
+    const driver = this.#spawn(AERONMD, definesOf({ ...DRIVER_SETTINGS, 'aeron.dir': directory }));
     await until(
       () => servingPid(directory) === driver.pid,
       () => `the driver of the clients starts: ${driver.stderr}`,
@@ -364,4 +405,8 @@ export class ClusterNodes implements AsyncDisposable {
     this.#children.push(child);
     return child;
   }
+}
+
+function definesOf(properties: Properties): string[] {
+  return Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
 }

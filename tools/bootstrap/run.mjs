@@ -23,7 +23,6 @@ const tasks = {
   sim: ['tests', sim],
   bench: ['everything', bench],
   chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
-  soak: ['tests', () => script('tests/cluster/soak/main.ts', args, 'tsconfig.base.json')],
   hour: ['everything', () => script('tests/cluster/hour/main.ts', args, 'tsconfig.base.json')],
   upgrade: ['tests', () => script('tests/cluster/upgrade/main.ts', args, 'tsconfig.base.json')],
   schemathesis: ['tests', () => script('tests/cluster/gateway/schemathesis.ts', args, 'tsconfig.base.json')],

@@ -107,7 +107,7 @@ const NIGHTLY_STEPS = [
   ['chaos-gateways', 'npm run chaos -- --workload gateways --minutes 10'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
   ['upgrade', 'npm run upgrade'],
-  ['soak', 'npm run soak -- --minutes 10'],
+  ['soak', 'npm run hour -- --soak --minutes 10'],
   ['hour', 'npm run hour'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 

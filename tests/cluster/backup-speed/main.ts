@@ -5,17 +5,16 @@
  *
  *     npm run script -- tests/cluster/backup-speed/main.ts --size 5g [--directory /on/a/real/disk]
  */
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { bytesOf } from '@aeron/core/internal';
-import { freeAddress } from '../../support/ports.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
 /** The built packages, because the threads of a driver can't load TypeScript. */
@@ -30,29 +29,20 @@ const { values } = parseArgs({
   options: { size: { type: 'string', default: '1g' }, directory: { type: 'string', default: tmpdir() } },
 });
 const length = bytesOf('--size', values.size);
-const root = mkdtempSync(join(values.directory, 'aeron-backup-speed-'));
-const self = await freeAddress();
-const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: root });
+const nodes = await ClusterNodes.plan({
+  count: 1,
+  parentFolder: resolve(values.directory),
+  hasShippedDriverDirectories: true,
+});
+const [self] = nodes.addresses as [string];
+const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: nodes.folder });
 const tool = (...args: string[]) => run(process.execPath, PROGRAM, ...args, '--peers', self);
-const remove = (name: string): void => rmSync(join(root, name), { recursive: true, force: true });
 const driver = await MediaDriver.launchEmbedded();
 const { aeronDirectoryName } = driver;
 const open = () =>
   connect({ aeronDirectoryName, peers: [self], connectTimeoutMs: 300_000, errorHandler: () => undefined });
 let checksum = 0;
 let copyMs: number | undefined;
-
-function serve(): AsyncDisposable {
-  const args = [PROGRAM, 'serve', '--self', self, '--directory', 'member'];
-  const child = spawn(process.execPath, args, { cwd: root, stdio: 'ignore' });
-  const ended = once(child, 'close');
-  return {
-    async [Symbol.asyncDispose]() {
-      child.kill();
-      await ended;
-    },
-  };
-}
 
 /** The bytes are random, so that no two parts are equal. */
 async function publish(totalLength: number): Promise<void> {
@@ -79,25 +69,24 @@ async function timed(label: string, act: () => Promise<{ readonly stdout: string
 }
 
 try {
-  {
-    await using _server = serve();
-    await publish(length);
-    await timed(`cp and sync of ${values.size}`, () =>
-      run('sh', '-ec', 'cp -r --reflink=never member/cluster/service-files copy; sync -f copy'),
-    );
-    remove('copy');
-    for (const [way, options] of Object.entries(WAYS)) {
-      await timed(`first backup, ${way}`, () => tool('backup', way, ...options));
-    }
-    await publish(length / 100);
-    for (const [way, options] of Object.entries(WAYS)) {
-      await timed(`second backup (+1%), ${way}`, () => tool('backup', way, ...options));
-    }
-    await timed('third backup, --quick', () => tool('backup', 'local', '--quick'));
+  nodes.serveTopics(0);
+  await publish(length);
+  await timed(`cp and sync of ${values.size}`, () =>
+    run('sh', '-ec', 'cp -r --reflink=never "$0/service-files" copy; sync -f copy', nodes.directory(0, 'cluster')),
+  );
+  rmSync(join(nodes.folder, 'copy'), { recursive: true });
+  for (const [way, options] of Object.entries(WAYS)) {
+    await timed(`first backup, ${way}`, () => tool('backup', way, ...options));
   }
-  remove('member');
-  await timed('restore', () => tool('restore', 'network', '--directory', 'member'));
-  await using _server = serve();
+  await publish(length / 100);
+  for (const [way, options] of Object.entries(WAYS)) {
+    await timed(`second backup (+1%), ${way}`, () => tool('backup', way, ...options));
+  }
+  await timed('third backup, --quick', () => tool('backup', 'local', '--quick'));
+  await nodes.stop(0);
+  nodes.wipe(0);
+  await timed('restore', () => tool('restore', 'network', '--directory', nodes.directory(0)));
+  nodes.serveTopics(0);
   await using client = await open();
   let found = 0;
   for await (const { value } of (await client.topic('bulk')).read({ end: 'now' })) {
@@ -106,6 +95,7 @@ try {
   console.log(found === checksum ? 'the restored server has all messages' : 'the restored server has OTHER messages');
   process.exitCode = found === checksum ? 0 : 1;
 } finally {
+  await nodes.stopAll();
   await driver.close();
-  remove('');
+  await nodes.close();
 }

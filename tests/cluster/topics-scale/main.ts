@@ -5,12 +5,11 @@
  * `npm run script -- tests/cluster/topics-scale/main.ts [GIB]`.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Child } from '../../support/child.ts';
-import { freeAddress } from '../../support/ports.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { until } from '../../support/until.ts';
 
 const PACKAGES = join(import.meta.dirname, '..', '..', '..', 'packages');
@@ -26,25 +25,22 @@ const { ClusterTool } = (await import(join(PACKAGES, 'cluster/dist/index.js'))) 
 const { MediaDriver } = (await import(join(PACKAGES, 'driver/dist/index.js'))) as typeof import('@aeron/driver');
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
-const root = mkdtempSync(join(tmpdir(), 'aeron-topics-scale-'));
-const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
-const members = range(3).map(startMember);
+const nodes = await ClusterNodes.start({
+  parentFolder: tmpdir(),
+  hasShippedDriverDirectories: true,
+  // The only setting that is no default lets this program ask for snapshots.
+  properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
+  launcher: async (all, id) => void all.serveTopics(id),
+});
+const peers = nodes.addresses;
 const drivers = await Promise.all(range(4).map(() => MediaDriver.launchEmbedded()));
 try {
   await run();
   console.log('1 passed, 0 failed');
 } finally {
   await Promise.all(drivers.map((driver) => driver.close()));
-  members.forEach((member) => void member.signal('SIGTERM'));
-  await Promise.all(members.map((member) => member.ended));
-  rmSync(root, { recursive: true, force: true });
-}
-
-function startMember(id: number): Child {
-  const options = ['--self', peers[id] as string, '--peers', peers.join(), '--directory', join(root, `${id}`)];
-  // The only setting that is no default lets this program ask for snapshots.
-  options.push('-Daeron.cluster.authorisation.service.supplier=ALLOW_ALL');
-  return new Child(join(PACKAGES, 'topics/dist/bin/aeron-topics.js'), ['serve', ...options]);
+  await nodes.stopAll();
+  await nodes.close();
 }
 
 function open(index: number) {
@@ -59,8 +55,8 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 }
 
 /** @returns what the member has in MiB: all, and without the mapped files. */
-function residentOf({ pid }: Child): { all: number; own: number } {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+function residentOf(memberId: number): { all: number; own: number } {
+  const status = readFileSync(`/proc/${nodes.node(memberId).pid}/status`, 'utf8');
   const field = (name: string): number => Math.round(Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) / 1024);
   return { all: field('VmRSS'), own: field('RssAnon') };
 }
@@ -69,7 +65,7 @@ async function run(): Promise<void> {
   const admin = await open(0);
   /** From the request until the leader has stored the set. */
   const takeSnapshot = async (): Promise<void> => {
-    const tool = new ClusterTool(join(root, `${admin.cluster.session?.leaderMemberId}`, 'cluster'));
+    const tool = new ClusterTool(nodes.directory(admin.cluster.session?.leaderMemberId as number, 'cluster'));
     const newest = (): number =>
       Math.max(0, ...tool.recordingLog().map(({ type, logPosition }) => (type === 'SNAPSHOT' ? logPosition : 0)));
     const before = newest();
@@ -111,27 +107,26 @@ async function run(): Promise<void> {
   };
   const fillMs = await timed(() => Promise.all(range(200).map(fill)));
   console.log(
-    `filled: lengthMiB=${TOTAL_LENGTH / 1024 ** 2} durationMs=${fillMs} ${JSON.stringify(members.map(residentOf))}`,
+    `filled: lengthMiB=${TOTAL_LENGTH / 1024 ** 2} durationMs=${fillMs} ${JSON.stringify(nodes.memberIds.map(residentOf))}`,
   );
   console.log(
     `snapshot: noTopicsMs=${emptySnapshotMs} shortTopicsMs=${crowdSnapshotMs} fullTopicsMs=${await snapshotMs()}`,
   );
   await sleep(30_000); // the logs of the clients that have gone are given back
-  const resident = members.map(residentOf);
+  const resident = nodes.memberIds.map(residentOf);
   console.log(`resident MiB: ${JSON.stringify(resident)}`);
 
-  const id = ((admin.cluster.session?.leaderMemberId ?? 0) + 1) % members.length;
-  await members[id]?.kill();
+  const id = ((admin.cluster.session?.leaderMemberId ?? 0) + 1) % peers.length;
+  await nodes.kill(id);
   const restartMs = await timed(async () => {
-    const member = startMember(id);
-    members[id] = member;
+    await nodes.startNode(id);
     await until(
-      () => / follows | leads/.test(member.stderr),
-      () => member.stderr,
+      () => / follows | leads/.test(nodes.node(id).stderr),
+      () => nodes.node(id).stderr,
       LIMIT_MS,
     );
   });
-  console.log(`restart after kill -9: durationMs=${restartMs} ${JSON.stringify(residentOf(members[id] as Child))}`);
+  console.log(`restart after kill -9: durationMs=${restartMs} ${JSON.stringify(residentOf(id))}`);
   await admin.close();
   assert.ok(restartMs <= MAX_RESTART_MS && resident.every(({ all }) => all <= MAX_RESIDENT_MIB), 'a target is missed');
 }

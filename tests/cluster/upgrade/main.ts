@@ -7,7 +7,6 @@
  * starts from that release instead.
  */
 import { deepStrictEqual, match } from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,8 +14,8 @@ import { pathToFileURL } from 'node:url';
 import { SeededRandom } from '@aeron/core/testing';
 import type * as topics from '@aeron/topics';
 import { ENGINE } from '../../../packages/cluster/src/config/engine.ts';
-import { Child } from '../../support/child.ts';
-import { freeAddress } from '../../support/ports.ts';
+import { Child, type Ended } from '../../support/child.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { requireCorrect } from '../../support/topics/checker.ts';
 import type { WorkloadClient } from '../../support/topics/program.ts';
 import { connectThroughTunnel, crash } from '../../support/topics/thin-clients.ts';
@@ -44,13 +43,17 @@ const KINDS = (['old', 'new'] as const).flatMap((build) => (['udp', 'thin'] as c
 const pathOf = (build: Build, file: string) => join(folders[build], 'node_modules', '@aeron', 'topics', 'dist', file);
 const libraryOf = (build: Build) => pathToFileURL(pathOf(build, 'index.js')).href;
 
-const directory = mkdtempSync(join(tmpdir(), 'aeron-upgrade-'));
-const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
-const members = peers.map((_, id) => start(id, 'old'));
-process.on('exit', (status) => {
-  for (const [id, member] of status === 0 ? [] : members.entries()) {
+const nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true });
+const peers = nodes.addresses;
+for (const id of nodes.memberIds) {
+  start(id, 'old');
+}
+process.on('exit', () => {
+  // Members still run only after a failure.
+  for (const id of nodes.runningIds) {
+    const member = nodes.node(id);
     member.signal('SIGKILL');
-    console.error(`Member ${id} has its data in ${directory}, and has printed:\n${member.stderr}`);
+    console.error(`Member ${id} has its data in ${nodes.directory(id)}, and has printed:\n${member.stderr}`);
   }
 });
 
@@ -85,10 +88,11 @@ await expectLevel(oldLevel, undefined);
 await restart(2, 'new', 'SIGTERM');
 await until(async () => (await operator.status()).engineLevel === NEW_LEVEL, 'the level has risen');
 await expectLevel(NEW_LEVEL, 'new');
-await until(() => members[0]?.stderr.includes('the engine level has risen'), 'member 0 says so');
+await until(() => nodes.node(0).stderr.includes('the engine level has risen'), 'member 0 says so');
 
 await stop(0, 'SIGTERM');
-match((await start(0, 'old').ended).stderr, /too old for the engine level/);
+start(0, 'old');
+match((await nodes.expectEnd(0)).stderr, /too old for the engine level/);
 await restart(0, 'new', 'SIGTERM');
 
 probes.process.stdin?.end();
@@ -96,7 +100,7 @@ await probed;
 await workload.finish(120_000);
 requireCorrect(workload.history);
 await Promise.all(peers.map((_, id) => stop(id, 'SIGTERM')));
-rmSync(directory, { recursive: true });
+await nodes.close();
 for (const [role, longestMs] of Object.entries(plannedMs)) {
   const verdict = longestMs <= TARGET_MS ? 'meets' : 'misses';
   console.log(`a planned restart of a ${role} ${verdict} the target: longestCallMs=${longestMs} targetMs=${TARGET_MS}`);
@@ -105,15 +109,12 @@ console.log(`publishes=${workload.confirmedCount} probes=${probes.stdout.split('
 process.exit(0);
 
 function start(id: number, build: Build): Child {
-  const options = [`--self=${peers[id]}`, `--peers=${peers}`, `--directory=${directory}/${id}`];
-  return new Child(pathOf(build, 'bin/aeron-topics.js'), ['serve', ...options, `--gateway=${peers[id]}`]);
+  return nodes.serveTopics(id, [`--gateway=${peers[id]}`], pathOf(build, 'bin/aeron-topics.js'));
 }
 
 /** A member that diverges repairs itself, which would hide a rule that differs. */
-async function stop(id: number, signal: NodeJS.Signals): Promise<void> {
-  const member = members[id] as Child;
-  member.signal(signal);
-  const { code, stderr } = await member.ended;
+async function stop(id: number, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  const { code, stderr } = (await (signal === 'SIGKILL' ? nodes.kill(id) : nodes.stop(id))) as Ended;
   if ((signal === 'SIGTERM' && code !== 0) || /diverge|other results|repaired:/i.test(stderr)) {
     throw new Error(`a member has failed: id=${id} status=${code}\n${stderr}`);
   }
@@ -140,13 +141,14 @@ async function roll(build: Build): Promise<void> {
   }
 }
 
-async function restart(id: number, build: Build, signal: NodeJS.Signals): Promise<void> {
+async function restart(id: number, build: Build, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
   await delay(CALM_MS);
   const role = operator.cluster.session?.leaderMemberId === id ? 'leader' : 'follower';
   const offset = probes.stdout.length;
-  await stop(id, signal);
+  if (nodes.runningIds.includes(id)) {
+    await stop(id, signal);
+  }
   const member = start(id, build);
-  members[id] = member;
   await until(() => member.stdout.includes('is running'), `member ${id} runs`);
   await until(async () => {
     const all = await operator.cluster.members();

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program of the shop that `main.ts` runs for an hour. It has default settings, so the client prints what a user
- * would see. It closes when its input ends.
+ * A program of the shop that `production.ts` runs for an hour. It has default settings, so the client prints what a
+ * user would see. It closes when its input ends.
  *
- *     program.ts shop|worker NAME OPTIONS_OF_CONNECT
+ *     shop-program.ts shop|worker NAME OPTIONS_OF_CONNECT
  *
  * A worker makes an invoice for each order. A shop does that too, publishes orders, and checks the order of all. For
  * each line of its input, a shop prints a `Report`.

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What both modes of `main.ts` share: the command line, the members, and the supervision of all processes. */
+import { strictEqual } from 'node:assert/strict';
+import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { parseArgs } from 'node:util';
+import type { Child } from '../../support/child.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
+import type { Line } from './verdict.ts';
+
+type Ending = 'SIGTERM' | 'SIGKILL' | 'end of input';
+
+const { values } = parseArgs({
+  options: {
+    minutes: { type: 'string', default: '60' },
+    soak: { type: 'boolean', default: false },
+    rate: { type: 'string', default: '1000' },
+    length: { type: 'string', default: '2048' },
+    'limit-ms': { type: 'string', default: '100' },
+  },
+});
+
+export const SETTINGS = {
+  isSoak: values.soak,
+  minutes: positive('minutes'),
+  rate: positive('rate'),
+  length: positive('length'),
+  limitMs: positive('limit-ms'),
+};
+export const ROOT = join(import.meta.dirname, '..', '..', '..');
+export const OUTPUT = join(ROOT, '.build', 'hour', values.soak ? 'soak' : 'production');
+
+/** A run that throws an error kills its processes, and leaves the files of the members for inspection. */
+export class LongRun {
+  readonly nodes: ClusterNodes;
+  /** All that the processes have printed. */
+  readonly lines: Line[] = [];
+  readonly #running = new Set<Child>();
+  #startMs = performance.now();
+
+  private constructor(nodes: ClusterNodes) {
+    this.nodes = nodes;
+    rmSync(OUTPUT, { recursive: true, force: true });
+    mkdirSync(OUTPUT, { recursive: true });
+    process.on('SIGINT', () => process.exit(1)).on('SIGTERM', () => process.exit(1));
+    process.on('exit', () => {
+      for (const child of this.#running) {
+        child.signal('SIGKILL');
+      }
+      const data = this.#running.size > 0 ? ` The data of the members is in ${nodes.folder}.` : '';
+      console.log(`The output of the run is in ${OUTPUT}.${data}`);
+    });
+  }
+
+  /** Chooses ports and directories for three members on a real disk, and starts nothing. */
+  static async plan(): Promise<LongRun> {
+    return new LongRun(await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true }));
+  }
+
+  /** The time since `restartClock`. */
+  get minute(): number {
+    return (performance.now() - this.#startMs) / 60_000;
+  }
+
+  restartClock(): void {
+    this.#startMs = performance.now();
+  }
+
+  /** Records a line that a process has printed. */
+  note(name: string, text: string): void {
+    this.lines.push({ name, minute: this.minute, text });
+    this.log(`[${name}] ${text}`);
+  }
+
+  /** Writes a line to the output, without adding it to `lines`. */
+  log(text: string): void {
+    appendFileSync(join(OUTPUT, 'lines.txt'), `${this.minute.toFixed(2)} ${text}\n`);
+  }
+
+  listen(name: string, output: Readable | null): void {
+    createInterface({ input: output as Readable }).on('line', (text) => this.note(name, text));
+  }
+
+  /** The run fails if the process ends before `stop`. */
+  supervise(name: string, child: Child): Child {
+    this.#running.add(child);
+    this.listen(name, child.process.stderr);
+    void child.ended.then(({ stderr }) => {
+      if (this.#running.has(child)) {
+        throw new Error(`a process has ended by itself: name=${name}\n${stderr}`);
+      }
+    });
+    return child;
+  }
+
+  /** Supervises a member that `nodes` has just started, and records its standard output too. */
+  superviseMember(id: number): Child {
+    const child = this.nodes.node(id);
+    this.listen(`member ${id}`, child.process.stdout);
+    return this.supervise(`member ${id}`, child);
+  }
+
+  /** The run fails if a process that was not killed ends with a status other than 0. */
+  async stop(child: Child, how: Ending): Promise<void> {
+    this.#running.delete(child);
+    if (how === 'end of input') {
+      child.process.stdin?.end();
+    } else {
+      child.signal(how);
+    }
+    const { code, stderr } = await child.ended;
+    strictEqual(code, how === 'SIGKILL' ? null : 0, `a process has failed at its end: status=${code}\n${stderr}`);
+  }
+
+  stopMember(id: number, how: Ending): Promise<void> {
+    const child = this.nodes.node(id);
+    void this.nodes.expectEnd(id);
+    return this.stop(child, how);
+  }
+}
+
+function positive(name: Exclude<keyof typeof values, 'soak'>): number {
+  const value = Number(values[name]);
+  if (!(value > 0 && Number.isFinite(value))) {
+    throw new Error(`expected a number above 0: --${name}=${values[name]}`);
+  }
+  return value;
+}
