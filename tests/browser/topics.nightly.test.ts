@@ -1,29 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by browser/streams for the page, and cluster/topics for the data of the view.
 /** The page beside two topic servers that have the same cluster id, and a topic of the same name. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { connect, type TopicClient } from '@aeron/topics';
-import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { Viewer } from './support/viewer.ts';
 
-const PROGRAM = join(__dirname, '../../packages/topics/dist/bin/aeron-topics.js');
 const SECRET = 'confidential';
 
 useTimeouts(LONG_LEADER_TIMEOUTS);
 
-const root = mkdtempSync(join(tmpdir(), 'aeron-view-topics-'));
-const cleanUps: (() => unknown)[] = [() => rmSync(root, { recursive: true, force: true })];
+const cleanUps: (() => unknown)[] = [];
+const driverDirectories: string[] = [];
 
-async function serve(name: string): Promise<TopicClient> {
-  const self = await freeAddress();
-  const places = ['--directory', join(root, name), `-Daeron.dir=${join(root, `${name}-driver`)}`];
-  const member = new Child(PROGRAM, ['serve', ...places, '--self', self]);
-  cleanUps.unshift(() => member.kill());
-  const client = await connect({ peers: [self], connectTimeoutMs: 90_000, errorHandler: () => undefined });
+async function serve(): Promise<TopicClient> {
+  const nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  cleanUps.unshift(() => nodes.close());
+  nodes.serveTopics(0);
+  driverDirectories.push(nodes.directory(0, 'driver'));
+  const client = await connect({ peers: nodes.addresses, connectTimeoutMs: 90_000, errorHandler: () => undefined });
   cleanUps.unshift(() => client.close());
   return client;
 }
@@ -37,7 +33,7 @@ afterAll(async () => {
 it('shows why consumers wait, for each cluster, and leads with the one that is stuck', async () => {
   const viewer = await Viewer.launch();
   cleanUps.unshift(() => viewer.close());
-  const [shop, bank] = [await serve('shop'), await serve('bank')];
+  const [shop, bank] = [await serve(), await serve()];
   const [hooks, others] = [await shop.topic('hooks'), await bank.topic('hooks')];
   const stop = new AbortController();
   const { signal } = stop;
@@ -60,7 +56,7 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
     return Promise.allSettled(workers);
   });
 
-  await viewer.open(join(root, 'shop-driver'), join(root, 'bank-driver'));
+  await viewer.open(...driverDirectories);
   const { page } = viewer;
   const findings = page.getByRole('region', { name: 'Findings' });
   await viewer.sees(

@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { heldByLogs } from '../support/held-memory.ts';
-import { freeAddress, freePort } from '../support/ports.ts';
+import { freePort } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -19,6 +20,7 @@ const DRIVER_COUNT = 2;
 const IDLE_MS = 11_000;
 const LIMIT_MS = 180_000;
 const MS_PER_TICK = 10;
+const MEMBER = join(__dirname, 'programs', 'typed-member.mjs');
 
 const children: Child[] = [];
 
@@ -50,15 +52,15 @@ function processorMs({ pid }: Child): number {
   '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
   async () => {
     const memory = mkdtempSync('/dev/shm/aeron-many-');
-    const data = mkdtempSync(join(tmpdir(), 'aeron-many-'));
+    const nodes = await ClusterNodes.plan({ parentFolder: tmpdir() });
     try {
-      const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+      const peers = nodes.addresses;
       const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
-      const members = peers.map((self, id) => {
+      const members = nodes.memberIds.map((id) => {
         const properties = { 'aeron.dir': join(memory, `member-${id}`) };
-        const options = { self, peers, directory: join(data, `${id}`), health: healths[id], properties, step: 1 };
-        return start('typed-member.mjs', [JSON.stringify(options)]);
+        return nodes.serve(id, MEMBER, { peers, health: healths[id], properties, step: 1 });
       });
+      children.push(...members);
       const stateOf = (id: number) =>
         fetch(`http://${healths[id]}/ready`).then(
           (answer) => answer.json() as Promise<{ isReady?: boolean; role?: string; leadershipTermId?: number }>,
@@ -90,7 +92,7 @@ function processorMs({ pid }: Child): number {
       const idleCores = (processorMs(leader) - busyMs) / IDLE_MS;
       const sharedMemory = heldByLogs(join(memory, `member-${leaderId}`)).reduce((sum, length) => sum + length, 0);
       const after = await stateOf(leaderId);
-      await leader.kill();
+      await nodes.kill(leaderId);
       const failoverMs = await callAll(2);
 
       console.log(JSON.stringify({ connectMs, callMs, idleCores, sharedMemory, failoverMs }));
@@ -100,7 +102,7 @@ function processorMs({ pid }: Child): number {
     } finally {
       await Promise.all(children.map((child) => child.kill()));
       rmSync(memory, { recursive: true, force: true });
-      rmSync(data, { recursive: true, force: true });
+      await nodes.close();
     }
   },
   3 * LIMIT_MS,

@@ -3,14 +3,12 @@
 /**
  * The calls of the guide's "Read at a standby", on real processes. tests/sim/typed/standby.slow.test.ts has the faults.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
-import { connect, defineService, type ServeOptions } from '@aeron/typed';
+import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
-import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 import { LIMIT_MS } from './support/member-changes.ts';
 
@@ -20,29 +18,17 @@ const ledger = defineService({ version: 1, events: { paid: v.string() } })
   .command('pay', v.string(), () => undefined)
   .query('balance', v.string(), () => 0);
 
-const folder = mkdtempSync(join(tmpdir(), 'aeron-standby-'));
-const members: Child[] = [];
-
-afterAll(async () => {
-  await Promise.all(members.filter(({ isRunning }) => isRunning).map((member) => member.kill()));
-  rmSync(folder, { recursive: true, force: true });
-});
-
-function start(self: string, more: Partial<ServeOptions> = {}): void {
-  const directory = join(folder, String(members.length));
-  const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, ...more };
-  const program = join(__dirname, 'programs', 'ledger-member.mjs');
-  members.push(new Child(program, [JSON.stringify(options)]));
-}
+const MEMBER = join(__dirname, 'programs', 'ledger-member.mjs');
 
 it('a standby serves queries and events, also after its leader has died', async () => {
-  const [leader, standby] = [await freeAddress(), await freeAddress()];
-  start(leader);
+  await using nodes = await ClusterNodes.plan({ count: 2, parentFolder: tmpdir() });
+  const [leader, standby] = nodes.addresses as [string, string];
+  nodes.serve(0, MEMBER);
   await using client = await connect(ledger, { peers: [leader], connectTimeoutMs: LIMIT_MS });
   const lines: string[] = [];
-  const tool = new ClusterTool(join(folder, '0', 'cluster'), { print: (line) => lines.push(line) });
+  const tool = new ClusterTool(nodes.directory(0, 'cluster'), { print: (line) => lines.push(line) });
   expect([await tool.run('add-member', standby, 'standby'), lines]).toEqual([0, expect.anything()]);
-  start(standby, { join: leader });
+  nodes.serve(1, MEMBER, { join: leader });
   await using reader = await connect(ledger, { standby, connectTimeoutMs: LIMIT_MS });
   await client.pay('ann');
   for await (const event of reader.events.read()) {
@@ -53,7 +39,7 @@ it('a standby serves queries and events, also after its leader has died', async 
   await expect(connect(ledger, { standby: leader })).rejects.toMatchObject({ code: 'CLUSTER_NOT_STANDBY' });
 
   await client.close();
-  await members[0]?.kill();
+  await nodes.kill(0);
   const killedMs = performance.now();
   await until(() => performance.now() > killedMs + 1000, 'the state to age', LIMIT_MS);
   const { value, ageMs } = await reader.balance('ann');

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by sim/topics/consumers, cluster/gateway/http and the unit tests of rights.
 /** An operator gives and takes rights on a topic server with keys. Each test goes on from the one before. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@aeron/topics';
 import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -23,29 +22,18 @@ type Caller = keyof typeof ROLES;
 jest.setTimeout(LIMIT_MS);
 useTimeouts(LONG_LEADER_TIMEOUTS);
 
-const root = mkdtempSync(join(tmpdir(), 'aeron-topics-keys-'));
-const securityPeersFile = join(root, 'peers.txt');
-const keyOf = (caller: string): string => join(root, `${caller}.key`);
-let self: string;
-let member: Child;
+let nodes: ClusterNodes;
+let securityPeersFile: string;
+const keyOf = (caller: string): string => join(nodes.folder, `${caller}.key`);
 
-function start(caller: Caller, ...args: string[]): Child {
-  return new Child(PROGRAM, [
-    ...args,
-    '--security-key-file',
-    keyOf(caller),
-    '--security-peers-file',
-    securityPeersFile,
-  ]);
-}
-
-function serve(): void {
-  member = start('node', 'serve', '--self', self, '--directory', join(root, 'data'), `-Daeron.dir=${root}/driver`);
+function keyOptionsOf(caller: Caller): string[] {
+  return ['--security-key-file', keyOf(caller), '--security-peers-file', securityPeersFile];
 }
 
 /** @returns the exit status and the output, with one space between columns. */
 async function tool(caller: Caller, words: string): Promise<string> {
-  const { code, stdout, stderr } = await start(caller, ...words.split(' '), '--peers', self, '--timeout', '100s').ended;
+  const options = ['--peers', nodes.addresses.join(), '--timeout', '100s', ...keyOptionsOf(caller)];
+  const { code, stdout, stderr } = await new Child(PROGRAM, [...words.split(' '), ...options]).ended;
   return `${code} ${stdout}${stderr}`.replaceAll(/ +/g, ' ');
 }
 
@@ -54,20 +42,18 @@ async function run(program: string, ...args: string[]): Promise<void> {
 }
 
 const connectAs = (caller: Caller) =>
-  connect({ peers: [self], securityKeyFile: keyOf(caller), securityPeersFile, connectTimeoutMs: LIMIT_MS });
+  connect({ peers: nodes.addresses, securityKeyFile: keyOf(caller), securityPeersFile, connectTimeoutMs: LIMIT_MS });
 
 beforeAll(async () => {
+  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  securityPeersFile = join(nodes.folder, 'peers.txt');
   for (const [caller, role] of Object.entries(ROLES)) {
     await run(KEY_TOOL, 'new', keyOf(caller), '--role', role, '--peers', securityPeersFile);
   }
-  self = await freeAddress();
-  serve();
+  nodes.serveTopics(0, keyOptionsOf('node'));
 });
 
-afterAll(async () => {
-  await member?.kill();
-  rmSync(root, { recursive: true, force: true });
-});
+afterAll(() => nodes?.close());
 
 it('a client has no right until a member grants one', async () => {
   expect(await tool('shop', 'create trips')).toMatch(/^1 .*may not do this.*aeron-topics grant shop /);
@@ -83,12 +69,11 @@ it("a backup's key can't publish, whatever it was granted", async () => {
 });
 
 it('grants survive a restart, from the snapshot and from the log', async () => {
-  await run(CLUSTER_TOOL, join(root, 'data', 'cluster'), 'snapshot');
+  await run(CLUSTER_TOOL, nodes.directory(0, 'cluster'), 'snapshot');
   await tool('node', 'grant office publish,read,consume trips');
   await tool('node', 'revoke backup all *');
-  member.signal('SIGTERM');
-  await member.ended;
-  serve();
+  await nodes.stop(0);
+  nodes.serveTopics(0, keyOptionsOf('node'));
   expect(await tool('node', 'grants')).toBe(
     '0 CALLER RIGHTS TOPICS\noffice publish,read,consume trips\nshop create trip*\n',
   );
@@ -123,7 +108,8 @@ it('create warns of a size that the share of the owner does not allow', async ()
 });
 
 it("a lone member warns that a backup's key won't do", async () => {
-  expect((await member.kill()).stderr).not.toContain('does not list its key');
-  member = start('backup', 'serve', '--self', self, '--directory', join(root, 'other'), `-Daeron.dir=${root}/driver2`);
+  expect((await nodes.kill(0))?.stderr).not.toContain('does not list its key');
+  nodes.wipe(0);
+  const member = nodes.serveTopics(0, keyOptionsOf('backup'));
   await until(() => member.stderr.includes('does not list its key as a member: role=replica'), 'the warning');
 });

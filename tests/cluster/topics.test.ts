@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `aeron-topics` as an operator uses it, beside programs with drivers of their own. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
@@ -8,6 +8,7 @@ import { MachineObserver } from '@aeron/driver/observe';
 import { connect, type Topic, type TopicClient } from '@aeron/topics';
 import { usedMetrics } from '../monitoring/shipped.ts';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
@@ -20,17 +21,11 @@ const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');
 jest.setTimeout(LIMIT_MS);
 useTimeouts(LONG_LEADER_TIMEOUTS);
 
-const root = mkdtempSync(join(tmpdir(), 'aeron-topics-'));
-const members: Child[] = [];
+let nodes: ClusterNodes;
 let self: string;
 let health: string;
 let client: TopicClient;
 let trips: Topic;
-
-function serve(name: string, ...options: string[]): void {
-  const places = ['--directory', join(root, name), `-Daeron.dir=${join(root, `${name}-driver`)}`];
-  members.push(new Child(PROGRAM, ['serve', ...places, ...options]));
-}
 
 async function tool(words: string, input = ''): Promise<string> {
   const timeout = words.startsWith('restore') ? [] : ['--timeout', '100s'];
@@ -43,15 +38,15 @@ async function tool(words: string, input = ''): Promise<string> {
 const rowsOf = (output: string): unknown[] => (output.slice(2).match(/.+/g) ?? []).map((line) => JSON.parse(line));
 
 beforeAll(async () => {
-  [self, health] = [await freeAddress(), await freeAddress()];
-  serve('first', '--self', self, '--health', health);
+  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  [self, health] = [nodes.addresses[0] as string, await freeAddress()];
+  nodes.serveTopics(0, ['--health', health]);
   client = await connect({ peers: [self], connectTimeoutMs: LIMIT_MS, errorHandler: () => undefined });
 });
 
 afterAll(async () => {
   await client?.close();
-  await Promise.all(members.map((member) => member.kill()));
-  rmSync(root, { recursive: true, force: true });
+  await nodes?.close();
 });
 
 it('creates, publishes and tails, as text and as JSON', async () => {
@@ -128,7 +123,7 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     () => `the metrics of the alert rules and the dashboard: missing=${usedMetrics().filter(isMissing)}`,
     LIMIT_MS / 2,
   );
-  const observer = new MachineObserver(nodePlatform(), [join(root, 'first-driver')]);
+  const observer = new MachineObserver(nodePlatform(), [nodes.directory(0, 'driver')]);
   expect(observer.sample()[0]?.members[0]?.consumers).toContainEqual(
     expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),
   );
@@ -182,26 +177,29 @@ it('a trace goes from the producer into the worker', async () => {
 it('a standby that joins and a restored backup have the messages and the consumers @nightly', async () => {
   const clusterTool = async (...args: string[]): Promise<void> =>
     expect(await new Child(PROGRAM, ['cluster-tool', ...args]).ended).toMatchObject({ code: 0 });
-  await clusterTool(join(root, 'first', 'cluster'), 'snapshot');
+  await clusterTool(nodes.directory(0, 'cluster'), 'snapshot');
   await trips.publish('after the snapshot');
   const messages = await tool('tail trips --end now --json');
-  const [standby, other] = [await freeAddress(), await freeAddress()];
-  await clusterTool(join(root, 'first', 'cluster'), 'add-member', standby, 'standby');
-  serve('standby', '--self', standby, '--join', self, '--standby');
+  const standbyId = await nodes.planNode();
+  const standby = nodes.addresses[standbyId] as string;
+  await clusterTool(nodes.directory(0, 'cluster'), 'add-member', standby, 'standby');
+  nodes.serveTopics(standbyId, ['--join', self, '--standby']);
   expect(await tool(`tail trips --from start --end 5 --json --standby --peers ${standby}`)).toBe(messages);
 
-  const backup = join(root, 'backup');
+  await using copy = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  const [other] = copy.addresses;
+  const backup = join(nodes.folder, 'backup');
   expect(await tool(`backup ${backup}`)).toMatch(/^0 .*backup is complete/s);
   await clusterTool(backup, 'verify-backup', '@aeron/topics');
-  expect(await tool(`restore ${backup} --directory ${join(root, 'copy')} --peers ${other}`)).toMatch(/^0 /);
+  expect(await tool(`restore ${backup} --directory ${copy.directory(0)} --peers ${other}`)).toMatch(/^0 /);
   const sessionId = client.cluster.session?.clusterSessionId;
-  const files = join(root, 'copy', 'cluster', 'service-files', '0');
+  const files = join(copy.directory(0, 'cluster'), 'service-files', '0');
   for (const name of readdirSync(files)) {
     rmSync(join(files, name));
   }
-  const repaired = await new Child(PROGRAM, ['repair', backup, '--directory', join(root, 'copy')]).ended;
+  const repaired = await new Child(PROGRAM, ['repair', backup, '--directory', copy.directory(0)]).ended;
   expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^mended: .*damagedLength=0/s) });
-  serve('copy', '--self', other);
+  copy.serveTopics(0);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
   expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);
   expect(client.cluster.session?.clusterSessionId).toBe(sessionId); // the copy leaves the clients of the original alone

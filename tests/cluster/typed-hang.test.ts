@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A command on which the service hangs for good, and the documented way past it. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
-import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import type { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
@@ -14,27 +13,22 @@ const LIMIT_MS = 200_000;
 
 jest.setTimeout(LIMIT_MS);
 
-const directory = mkdtempSync(join(tmpdir(), 'aeron-hang-'));
 const service = defineService({ version: 1 })
   .command('add', v.void(), () => 0)
   .command('hang', v.void(), () => 0);
-let member: Child | undefined;
-
-afterAll(async () => {
-  await member?.kill();
-  rmSync(directory, { recursive: true, force: true });
-});
 
 it('a member names the entry, and skips it, but not one that it has applied', async () => {
-  const self = await freeAddress();
+  await using nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
   const start = (skipped = ''): Child => {
-    const properties = { 'aeron.dir': join(directory, 'driver'), 'aeron.cluster.service.skip.positions': skipped };
-    const options = JSON.stringify({ self, directory, properties, step: 1 });
-    member = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
-    return member;
+    const properties = { 'aeron.cluster.service.skip.positions': skipped };
+    return nodes.serve(0, join(__dirname, 'programs', 'typed-member.mjs'), { properties, step: 1 });
   };
   const first = start();
-  await using client = await connect(service, { peers: [self], connectTimeoutMs: LIMIT_MS, errorHandler() {} });
+  await using client = await connect(service, {
+    peers: nodes.addresses,
+    connectTimeoutMs: LIMIT_MS,
+    errorHandler() {},
+  });
   const wait = { timeoutMs: LIMIT_MS };
   expect(await client.add(undefined, wait)).toBe(1);
   const hanging = client.hang(undefined, wait).catch((error) => error);
@@ -45,7 +39,7 @@ it('a member names the entry, and skips it, but not one that it has applied', as
     LIMIT_MS / 2,
   );
   const position = Number(report.exec(first.stderr)?.[1]);
-  await first.kill();
+  await nodes.kill(0);
 
   const earlier = Array.from({ length: position / 32 - 1 }, (_, index) => 32 * (index + 1));
   expect(await start(earlier.join()).ended).toMatchObject({

@@ -8,11 +8,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ClusterClient } from '@aeron/cluster';
-import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { DriverView } from '../support/driver-view.ts';
-import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
-import { freshDirectory } from './support/driver-directories.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const PROGRAMS = join(ROOT, '.build', 'go');
@@ -20,33 +18,17 @@ const LIMIT_MS = 240_000;
 const SNAPSHOT_COUNTER_TYPE = 205;
 const run = promisify(execFile);
 
-const aeronDirectoryName = freshDirectory();
-const directory = freshDirectory();
-const endpoints: string[] = [];
-let node: Child | undefined;
+let nodes: ClusterNodes;
+let aeronDirectoryName: string;
 let service: ChildProcess | undefined;
 let serviceEnd: Promise<unknown> | undefined;
 let output = '';
 
 /** Starts our node, with the echo service of aeron-go's examples. That counts its messages in its snapshots. */
 async function start(): Promise<void> {
-  const defines = Object.entries({
-    dir: aeronDirectoryName,
-    'archive.dir': join(directory, 'archive'),
-    'cluster.dir': join(directory, 'cluster'),
-    'cluster.members': `0,${endpoints}`,
-    'cluster.member.id': 0,
-    'cluster.authorisation.service.supplier': 'ALLOW_ALL',
-  }).flatMap(([name, value]) => ['-D', `aeron.${name}=${value}`]);
-  node = new Child(join(ROOT, 'packages/cluster/dist/bin/aeron-cluster.js'), [
-    'node',
-    '--parts',
-    'driver,archive,module',
-    ...defines,
-  ]);
-  await waitFor('the node', () => node?.stdout.includes('node is running'));
+  await nodes.runProgram(0, {}, ['--parts', 'driver,archive,module']);
   service = spawn(join(PROGRAMS, 'cluster'), {
-    env: { AERON_DIR: aeronDirectoryName, CLUSTER_DIR: join(directory, 'cluster') },
+    env: { AERON_DIR: aeronDirectoryName, CLUSTER_DIR: nodes.directory(0, 'cluster') },
   });
   serviceEnd = once(service, 'close');
   output = '';
@@ -60,19 +42,19 @@ async function start(): Promise<void> {
 
 async function kill(): Promise<void> {
   service?.kill('SIGKILL');
-  await Promise.all([node?.kill(), serviceEnd]);
+  await Promise.all([nodes.kill(0), serviceEnd]);
   rmSync(aeronDirectoryName, { recursive: true, force: true });
 }
 
 function waitFor(what: string, isDone: () => boolean | undefined): Promise<unknown> {
-  return until(isDone, () => `${what}: ${output}${node?.stdout}${node?.stderr}`);
+  return until(isDone, () => `${what}: ${output}${nodes.reports()}`);
 }
 
 /** Sends one message before a snapshot, and one behind it. */
 async function sendAroundSnapshot(): Promise<void> {
   await using client = await ClusterClient.connect({
     aeronDirectoryName,
-    ingressEndpoints: `0=${endpoints[0]}`,
+    ingressEndpoints: nodes.ingressEndpoints,
     messageTimeoutNs: '60s',
   });
   await client.request('before', (message) => message.text() === 'before');
@@ -99,19 +81,19 @@ beforeAll(async () => {
     ],
     { cwd: join(__dirname, 'go') },
   );
-  while (endpoints.length < 5) {
-    endpoints.push(`localhost:${await freePort()}`);
-  }
+  nodes = await ClusterNodes.plan({ count: 1 });
+  aeronDirectoryName = nodes.directory(0, 'driver');
   await start();
 }, LIMIT_MS);
 
 afterAll(async () => {
-  await kill();
-  rmSync(directory, { recursive: true, force: true });
+  service?.kill('SIGKILL');
+  await serviceEnd;
+  await nodes?.close();
 });
 
 it('records and replays', async () => {
-  const args = [aeronDirectoryName, `aeron:udp?endpoint=${endpoints[4]}`, 'one', 'two'];
+  const args = [aeronDirectoryName, `aeron:udp?endpoint=${nodes.endpoints[0]?.[4]}`, 'one', 'two'];
   const { stdout } = await run(join(PROGRAMS, 'interop'), args, { timeout: 50_000 });
   expect(stdout.match(/^replayed .*/gm)).toEqual(['replayed one', 'replayed two']);
 });

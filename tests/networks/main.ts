@@ -11,6 +11,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shell } from '../chaos/machine.ts';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
 const LIMIT_MS = 90_000;
@@ -83,9 +84,11 @@ async function run(hasKeys: boolean): Promise<void> {
   const peers = IDS.map((id) => `member${id}:9000`);
   // As in Docker, only the members know their names.
   const withNames = ['sh', '-c', 'mount --bind /run/hosts /etc/hosts; exec "$@"', '-'];
+  // The end of the namespaces removes the processes and their files.
+  const nodes = await ClusterNodes.plan({ count: IDS.length, hasShippedDriverDirectories: true });
   const members = IDS.map((id) => {
-    const options = { self: peers[id], peers, directory: `/dev/shm/data${id}`, step: 1, ...memberKeys[id] };
-    return new Child(MEMBER, [JSON.stringify(options)], { command: ['ip', 'netns', 'exec', `m${id}`, ...withNames] });
+    const options = { self: peers[id], peers, step: 1, ...memberKeys[id] };
+    return nodes.serve(id, MEMBER, options, { command: ['ip', 'netns', 'exec', `m${id}`, ...withNames] });
   });
   const startClient = (host: string, command: string[]): Child => {
     const options = { peers: IDS.map((id) => `${host}:${19_000 + 100 * id}`), ...clientKeys };

@@ -144,12 +144,8 @@ export class MemberChanges implements AsyncDisposable {
   }
 
   #serve(memberId: number, more: Partial<ServeOptions> = {}): void {
-    const nodes = this.#nodes;
-    const properties = { 'aeron.dir': nodes.directory(memberId, 'driver') };
-    const options = { self: this.#addressOf(memberId), directory: nodes.directory(memberId), properties, step: 1 };
-    nodes.run(memberId, join(__dirname, '..', 'programs', 'typed-member.mjs'), [
-      JSON.stringify({ ...options, ...more }),
-    ]);
+    const program = join(__dirname, '..', 'programs', 'typed-member.mjs');
+    this.#nodes.serve(memberId, program, { self: this.#addressOf(memberId), step: 1, ...more });
   }
 }
 
