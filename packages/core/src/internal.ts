@@ -36,6 +36,7 @@ export {
   TURN_BUDGET_NS,
   Turns,
   toError,
+  widenTexts,
 } from '@aeron/base/internal';
 export * from './agent/agent-invoker.ts';
 export * from './agent/agent-queue.ts';

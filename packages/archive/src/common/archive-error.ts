@@ -2,7 +2,7 @@
 /**
  * The reasons why an archive refuses or fails a request. The server throws these errors, and its clients get them back.
  */
-import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
+import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
   /** The number in the responses of the archive. */
@@ -18,7 +18,7 @@ interface ArchiveErrorRow {
  *
  * @source aeron-archive/ArchiveException
  */
-export const ARCHIVE_ERROR_CODES = {
+export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenTexts({
   GENERIC: { value: 0, doc: 'Everything that has no code of its own. The message says what.' },
   ACTIVE_LISTING: {
     value: 1,
@@ -100,7 +100,7 @@ export const ARCHIVE_ERROR_CODES = {
     doc: 'The position is outside of the recording, or not the start of a frame.',
     advice: 'Use the end of a message between getStartPosition and getMaxRecordedPosition.',
   },
-} as const satisfies Readonly<Record<string, ArchiveErrorRow>>;
+} as const satisfies Readonly<Record<string, ArchiveErrorRow>>);
 
 /** Name of a reason. */
 export type ArchiveErrorCode = keyof typeof ARCHIVE_ERROR_CODES;

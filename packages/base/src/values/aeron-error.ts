@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Operational failures. Test their `code`, never their class: codes also work if a package is installed twice. */
 
+import { widenTexts } from './widen-texts.ts';
+
 /** Severity, as in the reference. */
 export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
 
 /** One row per code: its default category and its meaning. */
-export const ERROR_CODES = {
+export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message says why.' },
   CONFIGURATION: {
     category: 'ERROR',
@@ -157,7 +159,7 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'A ring buffer had an invalid record or position. The record was dropped.',
   },
-} as const satisfies Record<string, { category: ErrorCategory; doc: string }>;
+} as const satisfies Record<string, { category: ErrorCategory; doc: string }>);
 
 /** Code of an {@link AeronError}. The meaning of a code never changes. */
 export type AeronErrorCode = keyof typeof ERROR_CODES;

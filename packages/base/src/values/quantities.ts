@@ -16,9 +16,9 @@ export type Duration = number | string;
 export type Size = number | string;
 
 /** Completes "expected …" in an error. */
-export const DURATION_FORMS = 'a duration such as 500ms or 7d (ns, us, ms, s, m, h, d)';
+export const DURATION_FORMS: string = 'a duration such as 500ms or 7d (ns, us, ms, s, m, h, d)';
 /** Completes "expected …" in an error. */
-export const SIZE_FORMS = 'a size such as 4096, 64k, 8m or 1g';
+export const SIZE_FORMS: string = 'a size such as 4096, 64k, 8m or 1g';
 
 const SIZE_UNITS = [
   ['g', 1024 ** 3],

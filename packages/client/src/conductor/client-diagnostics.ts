@@ -6,7 +6,7 @@
  * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that
  * subscribers may call the client.
  */
-import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
+import { type DiagnosticChannel, type Diagnostics, widenTexts } from '@aeron/core/internal';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication } from '../publication/publication.ts';
 import type { Image } from '../subscription/image.ts';
@@ -188,7 +188,7 @@ const SUBSCRIPTION = ['subscription', ...STREAM, 'registrationId'] as const;
 const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTION] as const;
 
 /** All diagnostics channels of a client. */
-export const CLIENT_CHANNELS = {
+export const CLIENT_CHANNELS = /* @__PURE__ */ widenTexts({
   'aeron:client:connect': { doc: 'A client has connected to its driver.', fields: [] },
   'aeron:client:close': { doc: 'A client has closed, for whatever reason.', fields: [] },
   'aeron:client:error': { doc: 'An error that did not occur during a call of the application.', fields: ['error'] },
@@ -215,4 +215,4 @@ export const CLIENT_CHANNELS = {
   },
   'aeron:counter:available': { doc: 'Any client has added a counter.', fields: ['counterId', 'registrationId'] },
   'aeron:counter:unavailable': { doc: 'A counter of any client was freed.', fields: ['counterId', 'registrationId'] },
-} as const satisfies Readonly<Record<ClientChannelName, DiagnosticChannelRow>>;
+} as const satisfies Readonly<Record<ClientChannelName, DiagnosticChannelRow>>);

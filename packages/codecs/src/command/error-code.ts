@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The error codes of the control protocol and of error frames. */
 
+import { widenTexts } from '@aeron/core/internal';
+
 /** An error code. */
 export interface ErrorCodeRow {
   readonly value: number;
@@ -13,7 +15,7 @@ export interface ErrorCodeRow {
  *
  * @source aeron-client/ErrorCode
  */
-export const ERROR_CODE_ROWS = {
+export const ERROR_CODE_ROWS = /* @__PURE__ */ widenTexts({
   UNKNOWN_CODE_VALUE: { value: -1, doc: 'Represents a code that this version does not know. Never sent.' },
   UNUSED: { value: 0, doc: 'Never sent.' },
   INVALID_CHANNEL: {
@@ -48,7 +50,7 @@ export const ERROR_CODE_ROWS = {
   STORAGE_SPACE: { value: 12, doc: 'The file system of the driver’s directory has not enough space for a log.' },
   IMAGE_REJECTED: { value: 13, doc: 'A subscriber has rejected the image. The publisher gets the reason.' },
   PUBLICATION_REVOKED: { value: 14, doc: 'A publication was revoked. Neither implementation sends it.' },
-} as const satisfies Readonly<Record<string, ErrorCodeRow>>;
+} as const satisfies Readonly<Record<string, ErrorCodeRow>>);
 
 type Rows = typeof ERROR_CODE_ROWS;
 /** Name of an error code. */

@@ -4,6 +4,7 @@
  * distinguishes them. The system counters are in system-counters.ts.
  */
 
+import { widenTexts } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /** Layout of the key: see tools/codegen/tables/status. `empty` and `index` belong to the name resolver. */
@@ -32,7 +33,7 @@ const channel = (typeId: number, label: string, doc: string) =>
   ({ typeId, label, key: 'channel', owner: 'driver', kind: 'gauge', doc }) as const;
 
 /** All counters of streams, channels and clients. @source aeron-client/AeronCounters */
-export const DRIVER_COUNTERS = {
+export const DRIVER_COUNTERS = /* @__PURE__ */ widenTexts({
   PUBLISHER_LIMIT: position(1, 'pub-lmt', 'Position up to which flow control allows to publish.'),
   SENDER_POSITION: position(2, 'snd-pos', 'Position up to which the sender has sent.'),
   RECEIVER_HWM: position(3, 'rcv-hwm', 'Highest received position of an image.'),
@@ -143,7 +144,7 @@ export const DRIVER_COUNTERS = {
     'log-mem',
     'Memory that the log of a publication or an image holds. Updated periodically. The reference has no such counter.',
   ),
-} as const satisfies Readonly<Record<string, DriverCounterRow>>;
+} as const satisfies Readonly<Record<string, DriverCounterRow>>);
 
 /** Type id of all system counters. */
 export const SYSTEM_COUNTER_TYPE_ID = 0;
@@ -151,13 +152,13 @@ export const SYSTEM_COUNTER_TYPE_ID = 0;
 export const FIRST_APPLICATION_COUNTER_TYPE_ID = 1000;
 
 /** The owners of the type ids below {@link FIRST_APPLICATION_COUNTER_TYPE_ID}. Both ends are inclusive. */
-export const COUNTER_TYPE_RANGES = [
+export const COUNTER_TYPE_RANGES: readonly { readonly from: number; readonly to: number; readonly owner: string }[] = [
   { from: 0, to: 99, owner: 'client and driver' },
   { from: 100, to: 199, owner: 'archive' },
   { from: 200, to: 299, owner: 'cluster' },
   { from: 300, to: 399, owner: 'selector' },
   { from: 500, to: 599, owner: 'sequencer' },
-] as const;
+];
 
 /** Type ids below 100 that belong to optional transports. Both ends are inclusive. */
 export const TRANSPORT_COUNTER_TYPE_RANGES = [

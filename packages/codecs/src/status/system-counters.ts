@@ -4,7 +4,7 @@
  * counter id and the registration id. The driver appends its threading mode, thresholds or version to some labels.
  */
 
-import type { CountersReader } from '@aeron/core/internal';
+import { type CountersReader, widenTexts } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /** A system counter. */
@@ -20,7 +20,7 @@ export interface SystemCounterRow {
 }
 
 /** All system counters by id. @source aeron-driver/SystemCounterDescriptor */
-export const SYSTEM_COUNTERS = [
+export const SYSTEM_COUNTERS = /* @__PURE__ */ widenTexts([
   {
     id: 0,
     name: 'BYTES_SENT',
@@ -351,7 +351,7 @@ export const SYSTEM_COUNTERS = [
     kind: 'count',
     doc: 'Commands of the conductor that did not fit into the queue of the agent for files and sockets.',
   },
-] as const satisfies readonly SystemCounterRow[];
+] as const satisfies readonly SystemCounterRow[]);
 
 type Rows = (typeof SYSTEM_COUNTERS)[number];
 /** Name of a system counter. */

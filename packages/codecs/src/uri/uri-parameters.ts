@@ -3,6 +3,7 @@
  * The table of all parameters of channel URIs, in the order in which they are written. The typed options, the builder,
  * the validation in client and driver, and the documentation follow from it. The defaults are settings of the driver.
  */
+import { widenTexts } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from '../logbuffer/log-buffer-descriptor.ts';
 import { MAX_UDP_PAYLOAD_LENGTH } from '../protocol/frame-type.ts';
@@ -32,7 +33,7 @@ export interface ParameterRow {
 }
 
 /** By name in options and in the builder. */
-export const URI_PARAMETERS = {
+export const URI_PARAMETERS = /* @__PURE__ */ widenTexts({
   tags: {
     name: 'tags',
     kind: text(),
@@ -285,7 +286,7 @@ export const URI_PARAMETERS = {
     sides: 'P',
     doc: 'Whether the control address takes the paths of subscriptions with path-id, for all publications of the driver. Nobody can receive this publication itself. A cluster sets it for its reply endpoint.',
   },
-} as const satisfies Record<string, ParameterRow>;
+} as const satisfies Record<string, ParameterRow>);
 
 /** Name of a parameter in options and in the builder. */
 export type UriParameterKey = keyof typeof URI_PARAMETERS;

@@ -3,7 +3,7 @@
  * Publishes events about the drivers of this process on diagnostics channels of Node. Runs in the thread that launches
  * the driver.
  */
-import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
+import { type DiagnosticChannel, type Diagnostics, widenTexts } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 /** These fields are in all messages. */
@@ -25,12 +25,12 @@ export interface DriverDiagnosticMessages {
 export type DriverChannelName = keyof DriverDiagnosticMessages;
 
 /** Names of the diagnostics channels on which the driver publishes. */
-export const DRIVER_CHANNELS = {
+export const DRIVER_CHANNELS = /* @__PURE__ */ widenTexts({
   'aeron:driver:launch': { doc: 'A driver was launched, and clients can connect.', fields: [] },
   'aeron:driver:close': { doc: 'A driver has stopped. `error` is set if it has failed.', fields: ['error'] },
   'aeron:driver:error': { doc: 'The driver has reported an error, which is also in its error log.', fields: ['error'] },
   'aeron:driver:termination': { doc: 'A client stops the driver.', fields: [] },
-} as const satisfies Readonly<Record<DriverChannelName, { readonly doc: string; readonly fields: readonly string[] }>>;
+} as const satisfies Readonly<Record<DriverChannelName, { readonly doc: string; readonly fields: readonly string[] }>>);
 
 export class DriverDiagnostics {
   readonly #channels: Readonly<Record<DriverChannelName, DiagnosticChannel>>;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors of a call to a typed service. */
+import { widenTexts } from '@aeron/base/internal';
 import type { Failure } from './envelope.ts';
 
 export const LONGEST_MESSAGE = 500;
 
 /** The codes of the layer itself, with their meanings. A service declares its own in `errors`. */
-export const CALL_ERRORS = {
+export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
   INVALID_MESSAGE: 'The message does not follow the envelope.',
   FORMAT_TOO_NEW: 'A newer release has written the message.',
@@ -39,7 +40,7 @@ export const CALL_ERRORS = {
   ABORTED: 'The signal has fired.',
   CLOSED: 'The client was closed.',
   SESSION_LOST: 'The service keeps closing the session, for example because the answer is too long for the channel.',
-} as const;
+} as const);
 
 /** A code of the layer itself. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;

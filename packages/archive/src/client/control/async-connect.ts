@@ -12,7 +12,7 @@ import { addPublication, addSubscription, type PendingResource, RETRY_SOON } fro
 import { ControlledAction, NULL_VALUE } from '@aeron/client/low-level';
 import { type ChallengeFlyweight, ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, COMMIT, NS_PER_MS, VERSION } from '@aeron/core/internal';
+import { AeronError, COMMIT, NS_PER_MS, VERSION, widenTexts } from '@aeron/core/internal';
 import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
 import type { ArchiveClientConfig } from './archive-client-options.ts';
@@ -156,7 +156,7 @@ export class AsyncConnect {
  *
  * @source aeron-archive/AeronArchive.AsyncConnect
  */
-export const CONNECT_STEPS = {
+export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
   ADD_STREAMS: 'the media driver did not add the control streams',
   AWAIT_PUBLICATION_CONNECTED:
     'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
@@ -167,7 +167,7 @@ export const CONNECT_STEPS = {
   AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not answer the challenge response",
   AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
   DONE: '',
-} as const;
+} as const);
 
 /** Name of a step. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
+import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 
 /**
@@ -7,7 +7,7 @@ import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.
  *
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */
-export const FOLLOW_FAILURES = {
+export const FOLLOW_FAILURES = /* @__PURE__ */ widenTexts({
   GENERIC: 'Everything that has no reason of its own. The message says what.',
   RECORDING_NOT_FOUND: 'The archive has no recording with this id.',
   STREAM_ID_MISMATCH: 'The recording is of another stream than the live one.',
@@ -15,7 +15,7 @@ export const FOLLOW_FAILURES = {
     'The recording does not have the next position to read: it was truncated or purged, or never had it.',
   HISTORY_CHANGED:
     'The archive no longer has the messages that were read last: it was restored or replaced, it lost power, or the recording was truncated.',
-} as const;
+} as const);
 
 /** Name of a reason. */
 export type FollowFailure = keyof typeof FOLLOW_FAILURES;
