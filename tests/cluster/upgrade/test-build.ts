@@ -13,9 +13,9 @@ export function installTestBuild(root: string, level: number): string {
   const scope = join(folder, 'node_modules', '@aeron');
   rmSync(folder, { recursive: true, force: true });
   cpSync(join(root, 'packages'), scope, { recursive: true, filter: (path) => !/packages.\w+.src$/.test(path) });
-  const dist = join(scope, 'cluster', 'dist');
-  const paths = readdirSync(dist).flatMap((name) => (name.endsWith('.js') ? join(dist, name) : []));
-  const replace = (pattern: RegExp, replacement: (found: string) => string): void => {
+  const replace = (packageName: string, pattern: RegExp, replacement: (found: string) => string): void => {
+    const dist = join(scope, packageName, 'dist');
+    const paths = readdirSync(dist).flatMap((name) => (name.endsWith('.js') ? join(dist, name) : []));
     const found = paths.filter((path) => readFileSync(path, 'utf8').search(pattern) >= 0);
     if (found.length === 0) {
       throw new Error(`the built code has no such place: pattern=${pattern}`);
@@ -24,11 +24,12 @@ export function installTestBuild(root: string, level: number): string {
       writeFileSync(path, readFileSync(path, 'utf8').replace(pattern, replacement));
     }
   };
-  replace(/(?<=oldestLevel: \d+, )newestLevel: \d+/, () => `newestLevel: ${level}, build: "test"`);
+  replace('cluster', /(?<=oldestLevel: \d+, )newestLevel: \d+/, () => `newestLevel: ${level}, build: "test"`);
   replace(
+    'typed',
     /"aeron-reason": dying\.reason,/,
     (found) => `${found} ...(this.#topics.scalars.engineLevel >= ${level} && { "${NEW_HEADER}": "new" }),`,
   );
-  replace(/^\/\/ src\/(machine|topics|typed)\/.*?(?=^\/\/ |^export )/gms, reworded);
+  replace('typed', /^\/\/ src\/(machine|topics|state|service|client)\/.*?(?=^\/\/ |^export )/gms, reworded);
   return folder;
 }

@@ -16,7 +16,7 @@ import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, type Task, until, widenTexts } from '@aeron/core/internal';
 import { withSecurity } from '../protocol/client-security.ts';
 import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
 import { egressAdvice } from './cluster-channels.ts';
@@ -377,7 +377,7 @@ class AnswerReader {
 // The steps of connecting to a cluster. The text says what is wrong if the step takes too long, and what to check.
 
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
-export const CONNECT_STEPS = {
+export const CONNECT_STEPS = /* @__PURE__ */ widenTexts({
   ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
   AWAIT_INGRESS_CONNECTED:
     'no member accepts messages: does the cluster run, does it have a leader, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
@@ -386,7 +386,7 @@ export const CONNECT_STEPS = {
     'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',
   SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the member is overloaded",
   AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not answer the challenge response",
-} as const;
+} as const);
 
 /** Name of a step. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;
