@@ -10,8 +10,8 @@ import {
   isShareable,
   linkPublication,
   newSession,
-  quotaFor,
   readPublicationParams,
+  reservationFor,
   type Session,
 } from './add-publication.ts';
 import { allOrNothing } from './all-or-nothing.ts';
@@ -19,7 +19,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
 import { ipcLogParameters } from './log-parameters.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import { resultOf, type Steps } from './steps.ts';
 
@@ -39,15 +39,15 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  // Only local subscribers can make this log grow, so its quota does not limit the publisher.
-  const quota = quotaFor(params, dependencies);
+  // Only local subscribers can make this log grow, so its reservation does not limit the publisher.
+  const reservation = reservationFor(params, dependencies);
   let publication: IpcPublication | undefined;
   try {
     const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
-    publication = newPublication(request, params, session, { log, quota }, dependencies);
+    publication = newPublication(request, params, session, { log, reservation }, dependencies);
   } finally {
     if (publication === undefined) {
-      quota?.close();
+      reservation?.close();
     }
   }
   ipcPublications.add(publication);
@@ -62,7 +62,7 @@ function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
   { sessionId, start }: Session,
-  { log, quota }: { readonly log: MappedLog; readonly quota: LogQuota | undefined },
+  { log, reservation }: { readonly log: MappedLog; readonly reservation: LogReservation | undefined },
   dependencies: ConductorDependencies,
 ): IpcPublication {
   const { clients, config, counters, natives } = dependencies;
@@ -78,7 +78,7 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, quota, counters: own };
+    const fields = { ...stream, isExclusive, params, start, log, reservation, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

@@ -32,8 +32,8 @@ import {
   isShareable,
   linkPublication,
   newSession,
-  quotaFor,
   readPublicationParams,
+  reservationFor,
 } from './add-publication.ts';
 import { allOrNothing, type Keep } from './all-or-nothing.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -73,12 +73,12 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const quota = quotaFor(params, dependencies);
+  const reservation = reservationFor(params, dependencies);
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
-    const isBooked = quota !== undefined && params.isSparse;
+    const isBooked = reservation !== undefined && params.isSparse;
     log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
     findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
@@ -91,13 +91,13 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, quota };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, reservation };
     publication = createNetworkPublication(spec, dependencies);
     answer(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
-      quota?.close();
+      reservation?.close();
       if (log !== undefined) {
         natives.free(logId, log);
       }

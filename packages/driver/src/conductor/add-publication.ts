@@ -13,7 +13,7 @@ import {
 import type { StreamPosition } from '../rules/stream-position.ts';
 import { PublicationLink } from './client-links.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 import type { Publication } from './publication.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import type { StreamList } from './stream-dependencies.ts';
@@ -103,11 +103,14 @@ export function linkPublication(
 }
 
 /**
- * Books the log of a publication that a peer has asked for. The caller must close the quota.
+ * Books the log of a publication that a peer has asked for. The caller must close the reservation.
  *
  * @throws AeronError LIMIT_REACHED.
  */
-export function quotaFor(params: PublicationParams, { budgets }: ConductorDependencies): LogQuota | undefined {
+export function reservationFor(
+  params: PublicationParams,
+  { budgets }: ConductorDependencies,
+): LogReservation | undefined {
   const { owner, termLength, isSparse, publicationWindowLength: windowLength } = params;
   return owner === undefined ? undefined : budgets.admit(owner, { termLength, isSparse, windowLength });
 }

@@ -82,7 +82,11 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const quota = budgets.admit(request.identity, { termLength, isSparse, windowLength: params.receiverWindowLength });
+  const reservation = budgets.admit(request.identity, {
+    termLength,
+    isSparse,
+    windowLength: params.receiverWindowLength,
+  });
   let freePlace: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
@@ -93,12 +97,23 @@ function* createIfWanted(
       natives.free(logId, log);
       return undefined;
     }
-    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, quota, links };
+    const spec = {
+      setup: request,
+      correlationId,
+      endpoint,
+      params,
+      isReliable,
+      isGroup,
+      isSparse,
+      log,
+      reservation,
+      links,
+    };
     image = newPublicationImage({ ...spec, freePlace }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
-      quota.close();
+      reservation.close();
       freePlace?.();
     }
   }
@@ -170,7 +185,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const { terms, termLength } = log;
     const flow = new ImageFlow({
       ...parts,
-      quota: spec.quota,
+      reservation: spec.reservation,
       terms,
       termLength,
       initialTermId,

@@ -17,7 +17,7 @@ import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-imag
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
 import type { LogUse } from './log-memory.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** Less progress frees no page. */
@@ -30,7 +30,7 @@ const SILENCE_NS = 20_000_000;
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
 const HELD_PER_RECEIVED = 4;
-/** The lead of the quota if the sender does not wait for this receiver, as in a multicast group. */
+/** The lead of the reservation if the sender does not wait for this receiver, as in a multicast group. */
 const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
@@ -45,7 +45,7 @@ export interface ImageFlowFields {
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
   readonly lossDetector: ImageLossDetector;
-  readonly quota?: LogQuota | undefined;
+  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
@@ -80,12 +80,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
    */
   private isReportWanted = false;
   private rttChangeNumber: number;
-  private readonly quota: LogQuota | undefined;
-  /** The end of the quota, as the receiver knows it. */
-  private readonly quotaEnd = new Int64Cell();
-  /** How far the quota should be ahead of the highest position. */
+  private readonly reservation: LogReservation | undefined;
+  /** The reserved position, as the receiver knows it. */
+  private readonly reservedPosition = new Int64Cell();
+  /** How far the reservation should be ahead of the highest position. */
   private leadLength: number;
-  /** What congestion control wanted for the last status message. The quota may have allowed less. */
+  /** What congestion control wanted for the last status message. The reservation may have allowed less. */
   private wantedWindowLength: number;
   /** The time of the last packet by the receiver's clock, and when a search for gaps first saw it. */
   private readonly lastPacket = new Int64Cell();
@@ -115,14 +115,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
-    this.quota = fields.quota;
+    this.reservation = fields.reservation;
     this.leadLength = fields.congestionControl.maxWindowLength;
     this.wantedWindowLength = fields.congestionControl.initialWindowLength;
-    this.quotaEnd.value = Number.POSITIVE_INFINITY;
+    this.reservedPosition.value = Number.POSITIVE_INFINITY;
     this.slowest = joinPosition;
-    this.quota?.begin(joinPosition);
-    this.extendQuota(this.wantedWindowLength);
-    this.smWindowLength = Math.min(this.wantedWindowLength, this.quotaEnd.value - joinPosition);
+    this.reservation?.begin(joinPosition);
+    this.extendReservation(this.wantedWindowLength);
+    this.smWindowLength = Math.min(this.wantedWindowLength, this.reservedPosition.value - joinPosition);
     this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
@@ -172,10 +172,11 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const wanted = congestionControl.windowLength;
-    if (this.highest.value + this.leadLength > this.quotaEnd.value) {
-      this.extendQuota(wanted);
+    if (this.highest.value + this.leadLength > this.reservedPosition.value) {
+      this.extendReservation(wanted);
     }
-    const window = slowest + wanted <= this.quotaEnd.value ? wanted : Math.max(this.quotaEnd.value - slowest, 0) | 0;
+    const window =
+      slowest + wanted <= this.reservedPosition.value ? wanted : Math.max(this.reservedPosition.value - slowest, 0) | 0;
     const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
     this.isReportWanted = false;
     const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
@@ -252,7 +253,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     // Reading a hole takes a page, too.
-    const hwm = Math.min(this.highest.value, this.quotaEnd.value);
+    const hwm = Math.min(this.highest.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
@@ -293,9 +294,9 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   }
 
   /** @cold */
-  private extendQuota(windowLength: number): void {
-    const { quota, state } = this;
-    if (quota === undefined || quota.end === Number.POSITIVE_INFINITY) {
+  private extendReservation(windowLength: number): void {
+    const { reservation, state } = this;
+    if (reservation === undefined || reservation.end === Number.POSITIVE_INFINITY) {
       return;
     }
     const { receivedLength } = state;
@@ -305,10 +306,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.leadLength = isAhead
       ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
       : maxWindowLength;
-    quota.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
-    if (quota.end !== this.quotaEnd.value) {
-      this.quotaEnd.value = quota.end;
-      state.quotaEnd = quota.end;
+    reservation.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
+    if (reservation.end !== this.reservedPosition.value) {
+      this.reservedPosition.value = reservation.end;
+      state.reservedPosition = reservation.end;
     }
   }
 

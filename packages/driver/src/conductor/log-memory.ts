@@ -11,7 +11,7 @@
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 
 /** Above this rate a stream is fast. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
@@ -53,7 +53,7 @@ export interface LogMemoryFields {
   readonly use: LogUse;
   readonly isSparse: boolean;
   /** If the log is a peer's. */
-  readonly quota?: LogQuota | undefined;
+  readonly reservation?: LogReservation | undefined;
   /** Shows how many bytes the log holds. */
   readonly counter: AtomicCounter;
   /**
@@ -103,7 +103,7 @@ export class LogMemory {
 
   /** Bytes that the log once held at the same time and has given back. It may need them again. */
   get promisedLength(): number {
-    return this.#hasQuota ? 0 : this.#peakLength - this.#heldLength;
+    return this.#hasReservation ? 0 : this.#peakLength - this.#heldLength;
   }
 
   /** Whether a step could give something back, if the stream is not fast. */
@@ -113,8 +113,8 @@ export class LogMemory {
   }
 
   /** Such a log asks before it takes pages again. */
-  get #hasQuota(): boolean {
-    return Number.isFinite(this.#fields.quota?.end);
+  get #hasReservation(): boolean {
+    return Number.isFinite(this.#fields.reservation?.end);
   }
 
   /** Whether the publishers wait for the next step. */
@@ -134,7 +134,7 @@ export class LogMemory {
       const written = this.#fields.use.writtenPosition();
       this.#measure(written, nowNs);
       this.#show(written);
-      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.quota?.isShort === true);
+      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.reservation?.isShort === true);
       const length = isSlow
         ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
         : 0;
@@ -202,14 +202,14 @@ export class LogMemory {
   }
 
   #show(written: number): void {
-    const { log, counter, isSparse, quota, hold } = this.#fields;
+    const { log, counter, isSparse, reservation, hold } = this.#fields;
     const ringLength = this.#ringLength;
-    // Padding and heartbeats take an image beyond its quota without touching a page. A publisher can pass it by one
-    // message.
-    const touched = hold === undefined ? Math.min(written, quota?.end ?? written) : written;
+    // Padding and heartbeats take an image beyond its reservation without touching a page. A publisher can pass it by
+    // one message.
+    const touched = hold === undefined ? Math.min(written, reservation?.end ?? written) : written;
     const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
     const usedLength = usedEnd - this.#heldStart;
-    quota?.settle(this.#heldStart, usedEnd, this.#canDiscard);
+    reservation?.settle(this.#heldStart, usedEnd, this.#canDiscard);
     const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
     this.#heldLength = termsLength + log.length - ringLength;
     this.#peakLength = Math.max(this.#peakLength, this.#heldLength);
@@ -257,8 +257,8 @@ export class LogMemories {
   add(fields: LogMemoryFields, nowNs: number): LogMemory {
     const memory = new LogMemory(fields, this.#pageLength, nowNs);
     this.#all.add(memory);
-    if (fields.quota !== undefined) {
-      fields.quota.onShort = () => {
+    if (fields.reservation !== undefined) {
+      fields.reservation.onShort = () => {
         if (memory.hasSparePages) {
           this.#due.add(memory);
           this.#onDue();

@@ -48,7 +48,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
-      quota: fields.quota,
+      reservation: fields.reservation,
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the driver spends on peers: images, and the publications that peers have asked for. A sparse log of theirs may
- * be written only as far as its quota reaches, and memory is booked before a quota moves. So the network can't fill the
- * file system. See ADR 193. Conductor only.
+ * be written only as far as its reservation reaches, and memory is booked before a reservation moves. So the network
+ * can't fill the file system. See ADR 193. Conductor only.
  *
- *     given back ┐         written        quota
+ *     given back ┐         written     reserved
  *     ───────────┴────────────┼─────────────┼────▶ position
  *                └───────── booked ─────────┘
  */
@@ -33,7 +33,9 @@ const GROWTH_SHARE_OF_FREE_SPACE = 1 / 3;
 /** Booked pages may all be untouched. Even then, half of the free space stays for local publications. */
 const SHARE_OF_FREE_SPACE = 1 / 2;
 const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
-/** A quota moves further than it must by a quarter of what is booked, up to this length, so that it moves seldom. */
+/**
+ * A reservation moves further than it must by a quarter of what is booked, up to this length, so that it moves seldom.
+ */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
 /** A stream keeps a window of this length whatever others take, so it never stops. The longest frame fits twice. */
 export const MIN_WINDOW_LENGTH = 128 * 1024;
@@ -84,15 +86,15 @@ export class PeerBudgets {
   }
 
   /**
-   * Books a stream before its log is created. The caller must close the quota.
+   * Books a stream before its log is created. The caller must close the reservation.
    *
    * @throws AeronError LIMIT_REACHED.
    */
-  admit(identity: string, wish: LogWish): LogQuota {
+  admit(identity: string, wish: LogWish): LogReservation {
     const { streams, memory } = this;
     const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
-    const quota = new LogQuota(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
-    const { bookedLength } = quota;
+    const reservation = new LogReservation(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
+    const { bookedLength } = reservation;
     this.#refuseIf(
       this.#terms.refusal(identity, wish.termLength) ??
         streams.refusal(identity, streams.heldBy(identity) + 1, streams.total + 1) ??
@@ -101,7 +103,7 @@ export class PeerBudgets {
     );
     streams.take(identity);
     this.book(identity, bookedLength, wish.isSparse);
-    return quota;
+    return reservation;
   }
 
   /**
@@ -193,7 +195,7 @@ export class PeerBudgets {
 }
 
 /** The memory that is booked for one log of a peer. */
-export class LogQuota {
+export class LogReservation {
   readonly identity: string;
   /** The log may be written below this position. It never moves back. */
   end = Number.POSITIVE_INFINITY;
@@ -207,7 +209,7 @@ export class LogQuota {
   readonly #isSparse: boolean;
   readonly #ringLength: number;
   readonly #minLength: number;
-  /** The metadata, and the page at the end of the quota, which subscribers read. */
+  /** The metadata, and the page at the reserved position, which subscribers read. */
   readonly #otherLength: number;
   /** The pages below this position were given back. */
   #start = 0;
@@ -231,7 +233,7 @@ export class LogQuota {
     return this.length + this.#otherLength;
   }
 
-  /** From now on the log is written only as far as the quota reaches. */
+  /** From now on the log is written only as far as the reservation reaches. */
   begin(position: number): void {
     if (this.#minLength < this.#ringLength) {
       this.#start = position - (position % this.#budgets.pageLength);
@@ -242,7 +244,7 @@ export class LogQuota {
   /**
    * Moves the end as far as the limits allow.
    *
-   * @param neededEnd the stream is slowed down unless the quota reaches this position.
+   * @param neededEnd the stream is slowed down unless the reservation reaches this position.
    * @param wantedEnd is worth having, if memory is left.
    * @param maxLength the most by which the log may grow beyond its first window, bytes.
    */
@@ -268,7 +270,7 @@ export class LogQuota {
    * Books what the log holds now.
    *
    * @param start the pages below it were given back.
-   * @param usedEnd may lie behind the quota.
+   * @param usedEnd may lie behind the reservation.
    */
   settle(start: number, usedEnd: number, canGiveBack: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {

@@ -11,17 +11,17 @@
  */
 import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
-import { type LogQuota, MIN_WINDOW_LENGTH } from './peer-budgets.ts';
+import { type LogReservation, MIN_WINDOW_LENGTH } from './peer-budgets.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** The most by which a quota is ahead of the publisher. An idle stream keeps that much booked. */
+/** The most by which a reservation is ahead of the publisher. An idle stream keeps that much booked. */
 const MAX_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
   /** Writer: sender. */
   readonly senderPosition: AtomicCounter;
   readonly state: SharedPublicationState;
-  readonly quota?: LogQuota | undefined;
+  readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication (updatePublisherPositionAndLimit) */
@@ -31,8 +31,8 @@ export class PublicationFlow extends PublisherFlow {
   /** The last seen position of the sender. */
   private readonly sent = new Int64Cell();
   private maxSpyPosition: number;
-  private readonly quota: LogQuota | undefined;
-  /** How far the quota should be ahead of the publisher. */
+  private readonly reservation: LogReservation | undefined;
+  /** How far the reservation should be ahead of the publisher. */
   private leadLength: number;
 
   constructor(fields: PublicationFlowFields) {
@@ -40,8 +40,8 @@ export class PublicationFlow extends PublisherFlow {
     const start = this.producers.value;
     this.senderPosition = fields.senderPosition;
     this.state = fields.state;
-    this.quota = fields.quota;
-    this.quota?.begin(start);
+    this.reservation = fields.reservation;
+    this.reservation?.begin(start);
     this.leadLength = Math.min(fields.windowLength, MIN_WINDOW_LENGTH);
     this.sent.value = start;
     this.maxSpyPosition = start;
@@ -81,7 +81,7 @@ export class PublicationFlow extends PublisherFlow {
       this.scanSubscribers();
       this.updateMaxSpyPosition();
     }
-    const window = this.quota === undefined ? this.windowLength : this.windowWithinQuota(this.quota);
+    const window = this.reservation === undefined ? this.windowLength : this.windowWithinReservation(this.reservation);
     const newLimit = this.slowest + window;
     if (newLimit <= this.limit.value) {
       return 0;
@@ -105,19 +105,21 @@ export class PublicationFlow extends PublisherFlow {
     this.state.hasSpies = this.hasSubscribers;
   }
 
-  private windowWithinQuota(quota: LogQuota): number {
-    if (this.producers.value + this.leadLength > quota.end) {
-      this.extendQuota(quota);
+  private windowWithinReservation(reservation: LogReservation): number {
+    if (this.producers.value + this.leadLength > reservation.end) {
+      this.extendReservation(reservation);
     }
-    return this.slowest + this.windowLength <= quota.end ? this.windowLength : (quota.end - this.slowest) | 0;
+    return this.slowest + this.windowLength <= reservation.end
+      ? this.windowLength
+      : (reservation.end - this.slowest) | 0;
   }
 
   /** @cold */
-  private extendQuota(quota: LogQuota): void {
+  private extendReservation(reservation: LogReservation): void {
     const published = this.producers.value;
     const minLength = Math.min(this.windowLength, MIN_WINDOW_LENGTH);
-    quota.extend(published + minLength, published + this.leadLength, Number.POSITIVE_INFINITY);
-    this.leadLength = Math.min(Math.max(minLength, quota.length >>> 2), MAX_LEAD_LENGTH, this.windowLength);
+    reservation.extend(published + minLength, published + this.leadLength, Number.POSITIVE_INFINITY);
+    this.leadLength = Math.min(Math.max(minLength, reservation.length >>> 2), MAX_LEAD_LENGTH, this.windowLength);
   }
 
   /** The sender follows this position if spies simulate a connection. */

@@ -35,7 +35,7 @@ import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
@@ -55,7 +55,7 @@ export interface NewImageSpec extends LossTreatment {
   readonly isSparse: boolean;
   readonly log: MappedLog;
   /** Closed with the image. */
-  readonly quota: LogQuota;
+  readonly reservation: LogReservation;
   /** Called when its subscriptions no longer poll it. */
   readonly freePlace: () => void;
   /** The matching subscriptions, at least one. */
@@ -108,7 +108,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #state: StateMachine<PublicationImageState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #quota: LogQuota;
+  readonly #reservation: LogReservation;
   readonly #freePlace: () => void;
   readonly #consumedStepLength: number;
   /** Undefined if gaps are skipped. */
@@ -140,8 +140,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
-    const { log, flow: use, isSparse, logMemory: counter, correlationId, quota } = fields;
-    this.#quota = quota;
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, reservation } = fields;
+    this.#reservation = reservation;
     this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
     this.#freePlace = fields.freePlace;
     const discardAhead = (start: number, end: number): boolean => {
@@ -149,7 +149,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
       return true;
     };
     const { logMemories, onError, clock } = dependencies;
-    this.#memory = logMemories.add({ log, use, isSparse, quota, counter, discardAhead, onError }, clock.nanoTime());
+    this.#memory = logMemories.add(
+      { log, use, isSparse, reservation, counter, discardAhead, onError },
+      clock.nanoTime(),
+    );
   }
 
   get state(): PublicationImageState {
@@ -241,7 +244,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   close(): void {
     this.#dependencies.logMemories.remove(this.#memory);
-    this.#quota.close();
+    this.#reservation.close();
     this.#job.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);

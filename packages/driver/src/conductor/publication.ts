@@ -24,7 +24,7 @@ import { closeEach } from './all-or-nothing.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
-import type { LogQuota } from './peer-budgets.ts';
+import type { LogReservation } from './peer-budgets.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
 import { StreamJob, type TrackedStream } from './stream-job.ts';
@@ -46,7 +46,7 @@ export interface PublicationFields extends PublicationLogStream {
   /** Absent for IPC. */
   readonly stateIndex?: number;
   /** If a peer has asked for the publication. Closed with it. */
-  readonly quota?: LogQuota | undefined;
+  readonly reservation?: LogReservation | undefined;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
 }
@@ -84,7 +84,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #state: StateMachine<PublicationState>;
   readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #quota: LogQuota | undefined;
+  readonly #reservation: LogReservation | undefined;
   #refCount = 0;
   /** Publishers that do not signal their messages. */
   #silentCount = 0;
@@ -111,7 +111,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
-    this.#quota = fields.quota;
+    this.#reservation = fields.reservation;
     this.stateIndex = fields.stateIndex ?? -1;
     this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
@@ -121,7 +121,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         log,
         use: flow,
         isSparse: params.isSparse,
-        quota: fields.quota,
+        reservation: fields.reservation,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
         hold: (isHeld) => this.#hold(isHeld),
@@ -259,7 +259,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   close(): void {
     const { registrationId, log } = this;
     this.dependencies.logMemories.remove(this.#memory);
-    this.#quota?.close();
+    this.#reservation?.close();
     this.#job.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);

@@ -61,8 +61,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
   readonly #highest = new Int64Cell();
-  /** The last seen end of the quota. */
-  readonly #quotaEnd = new Int64Cell();
+  /** The reserved position, as it was last read. */
+  readonly #reservedPosition = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
@@ -200,17 +200,17 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
-      if (position + length > this.#quotaEnd.value) {
-        this.#readQuota();
+      if (position + length > this.#reservedPosition.value) {
+        this.#readReservedPosition();
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
         this.#followSender(connection, datagram); // a steady stream has no heartbeats
       }
-      if (position + length <= this.#quotaEnd.value) {
+      if (position + length <= this.#reservedPosition.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
-        // It becomes a gap, which is asked for when the quota has followed.
+        // It becomes a gap, which is asked for when the reservation has followed.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
@@ -230,12 +230,12 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
     const position = termCount * this.#termLength + buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     this.#dependencies.hwmPosition.getInto(this.#highest);
-    if (position + length > this.#quotaEnd.value) {
-      this.#readQuota();
+    if (position + length > this.#reservedPosition.value) {
+      this.#readReservedPosition();
     }
     return (
       position === this.#highest.value &&
-      position + length <= Math.min(this.feedback.overRunThreshold, this.#quotaEnd.value) &&
+      position + length <= Math.min(this.feedback.overRunThreshold, this.#reservedPosition.value) &&
       this.#timestamp === undefined &&
       packetCover(buffer, offset, length, this.#termLength) === length
     );
@@ -346,8 +346,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /** @cold */
-  #readQuota(): void {
-    this.#quotaEnd.value = this.#state.quotaEnd || Number.POSITIVE_INFINITY;
+  #readReservedPosition(): void {
+    this.#reservedPosition.value = this.#state.reservedPosition || Number.POSITIVE_INFINITY;
   }
 
   #isComplete(): boolean {

@@ -11,7 +11,7 @@
  * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader
  * checks a single number per duty cycle.
  *
- *   conductor writes: status message, loss, isSendingEos, rttRequest, quota, state     receiver writes: the rest
+ *   conductor writes: status message, loss, isSendingEos, rttRequest, reservation, state     receiver writes: the rest
  */
 import {
   type AtomicBuffer,
@@ -38,7 +38,7 @@ const IS_CLOSING_OFFSET = 48;
 const CONDUCTOR_CHANGE_OFFSET = 52;
 const GAP_TAIL_OFFSET = 56;
 const LAST_PACKET_TIME_OFFSET = 64;
-const QUOTA_END_OFFSET = 72;
+const RESERVED_POSITION_OFFSET = 72;
 const RTT_OFFSET = 80;
 const RTT_CHANGE_OFFSET = 88;
 const IS_EOS_OFFSET = 92;
@@ -227,12 +227,12 @@ export class SharedImageState {
   }
 
   /** Writer: conductor. The receiver may write the log below this position. 0 if there is no such limit. */
-  get quotaEnd(): number {
-    return this.#buffer.getInt64Volatile(this.#start + QUOTA_END_OFFSET);
+  get reservedPosition(): number {
+    return this.#buffer.getInt64Volatile(this.#start + RESERVED_POSITION_OFFSET);
   }
-  set quotaEnd(position: number) {
+  set reservedPosition(position: number) {
     cell.value = position;
-    storeInt64ReleaseCell(this.#buffer, (this.#start + QUOTA_END_OFFSET) >> 3, cell);
+    storeInt64ReleaseCell(this.#buffer, (this.#start + RESERVED_POSITION_OFFSET) >> 3, cell);
   }
 
   /** Writer: receiver. Bytes of the datagrams of the stream, up to `MAX_COUNTED_LENGTH`. */

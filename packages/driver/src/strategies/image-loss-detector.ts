@@ -6,7 +6,7 @@ import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 export interface RebuildState {
   readonly rebuildPosition: number;
   readonly hwmPosition: number;
-  /** Whether `hwmPosition` is only the end of the quota, which can be inside a frame. */
+  /** Whether `hwmPosition` is only the reserved position, which can be inside a frame. */
   readonly isCutShort?: boolean;
   readonly initialTermId: number;
 }

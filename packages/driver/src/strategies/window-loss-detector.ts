@@ -55,7 +55,7 @@ export class WindowLossDetector implements ImageLossDetector {
   private completeOffset = 0;
   /** All gaps before this offset are known. */
   private scannedOffset = 0;
-  /** Where the quota has ended the last scan, or `NONE`. */
+  /** Where the reservation has ended the last scan, or `NONE`. */
   private cutOffset = NONE;
   /** The range of the last NAK, which the sender remembers. */
   private lastTermId = 0;
