@@ -103,7 +103,7 @@ it('remove-caller passes on or deletes what a caller holds', async () => {
   expect(await tool('node', 'remove-caller ofice')).toMatch(/warning: the caller had no topic/);
 });
 
-it('create warns of a size that the share of the owner does not allow', async () => {
+it('create warns of a size that the quota of the owner does not allow', async () => {
   expect(await tool('node', 'create huge --max-bytes 1000000g')).toMatch(/warning: publishing will stop/);
 });
 

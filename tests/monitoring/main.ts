@@ -111,7 +111,7 @@ const tests = [
   testOf('healthy', {}, []),
   testOf('a lost leader is no error', { aeron_cluster_errors_total: '5+1', aeron_cluster_elections_total: '1+1' }, []),
   testOf('no backup yet', { 'up job="aeron-backup"': '1+0' }, ['AeronBackupOld']),
-  testOf('a share of the disk', { 'aeron_service_used name="topicDiskLength"': '90+0' }, ['AeronServiceLimitNear']),
+  testOf('a quota of the disk', { 'aeron_service_used name="topicDiskLength"': '90+0' }, ['AeronServiceLimitNear']),
   ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),
 ];
 run('test', 'rules', write('tests.yaml', { rule_files: [ALERTS_FILE], evaluation_interval: '1m', tests }));

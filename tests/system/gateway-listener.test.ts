@@ -328,7 +328,7 @@ describe('a hostile peer', () => {
     });
   });
 
-  it('with a token gets only its share of the connections', async () => {
+  it('with a token gets only its quota of the connections', async () => {
     const { open, page, sessions } = await start({ peersFile, maxConnections: 8 });
     const held = await Promise.all(Array.from({ length: 6 }, () => open(eve.token)));
     expect((await open(eve.token)).first).toEqual(refused('LIMIT_REACHED'));
@@ -339,7 +339,7 @@ describe('a hostile peer', () => {
     expect((await open(eve.token)).first).toMatchObject({ type: 'accepted' });
   });
 
-  it('gets only its share of the memory for incomplete frames', async () => {
+  it('gets only its quota of the memory for incomplete frames', async () => {
     const { open } = await start({ peersFile });
     const frame = Buffer.alloc(MAX_FRAME_LENGTH, 1);
     const peers = await Promise.all(

@@ -17,7 +17,7 @@ Every typed service has these calls, and a topic server has no others.
 The input of a command or a query is a map of its fields. A request has its fields in their order, behind its type.
 A call must have all of its fields, and no other.
 
-What a call can make grow is a [pool with an owner and a share](LIMITS.md#typed-services). Each command also stores its answer.
+What a call can make grow is a [resource with an owner and a quota](LIMITS.md#typed-services). Each command also stores its answer.
 The price is in the units of \`maxWork\`, and limits how many commands one entry of the log runs.
 Admission also charges each call the time that it has taken.`;
 

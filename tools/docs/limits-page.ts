@@ -15,7 +15,7 @@ import {
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { NO_RULES } from '../../packages/services/src/definition/rules.ts';
 import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/services/src/wire/envelope.ts';
-import { POOLS } from '../../packages/services/src/wire/pools.ts';
+import { RESOURCES } from '../../packages/services/src/wire/resources.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# What a peer can make a node spend
@@ -29,15 +29,15 @@ Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID
 
 const TYPED = `## Typed services
 
-All that callers can make grow belongs to one of the following pools.
-One owner may use the limit of a pool, minus half of what all other owners use together.
+All that callers can make grow belongs to one of the following resources.
+One owner may use the limit of a resource, minus half of what all other owners use together.
 With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
-A pool whose owner is the service has one limit for all, and in \`consumerMetrics\` the owners take turns.
+A resource whose owner is the service has one limit for all, and in \`consumerMetrics\` the owners take turns.
 
-Each pool has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`, for the owner that is nearest to its limit.
+Each resource has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`, for the owner that is nearest to its limit.
 At 80 % of that limit, a member logs a warning that names the owner.
 Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader has refused them before the log.
-[SERVICES](SERVICES.md#limits) says which limits you can change, and [CALLS](CALLS.md) says which call makes which pool grow.`;
+[SERVICES](SERVICES.md#limits) says which limits you can change, and [CALLS](CALLS.md) says which call makes which resource grow.`;
 
 const { maxWork } = NO_RULES.limits;
 const TYPED_ROWS = [
@@ -81,9 +81,9 @@ export function limitsPage(): string {
   ]);
   const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
   const typed = markdownTable(['what', 'default and setting', 'at the limit'], TYPED_ROWS);
-  const pools = markdownTable(
-    ['pool', 'what it holds', 'owner', 'limit', 'at the limit'],
-    Object.entries(POOLS).map(([name, { what, owner, limit, atLimit }]) => [
+  const resources = markdownTable(
+    ['resource', 'what it holds', 'owner', 'limit', 'at the limit'],
+    Object.entries(RESOURCES).map(([name, { what, owner, limit, atLimit }]) => [
       `\`${name}\``,
       what,
       owner,
@@ -91,7 +91,7 @@ export function limitsPage(): string {
       atLimit,
     ]),
   );
-  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${pools}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
+  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

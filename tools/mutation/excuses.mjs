@@ -95,7 +95,7 @@ export const EXCUSES = {
       within: '#refusalAtFullDisk',
       from: "row?.right === 'consume'",
       to: "row?.right !== 'consume'",
-      reason: 'It swaps two shares that have the same limit.',
+      reason: 'It swaps two quotas that have the same limit.',
     },
   ],
 };

@@ -162,7 +162,6 @@ export {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from './wire/inspection.ts';
-export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
 export {
   countRecords,
   type DecodedRecord,
@@ -181,6 +180,7 @@ export {
   recordEndOf,
   withOwnHeaders,
 } from './wire/records.ts';
+export { RESOURCE_NAMES, RESOURCES, type Resource } from './wire/resources.ts';
 export { READ_RESULT, RUN_LENGTH } from './wire/results.ts';
 export {
   type CallerInfo,

@@ -88,7 +88,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['repair', 'MESSAGES_DAMAGED'],
     ['accept-loss', 'MESSAGES_DAMAGED'],
   ],
-  'services/src/wire/pools.ts': [
+  'services/src/wire/resources.ts': [
     ['set-limit', TABLES_FULL],
     ['set-limit', 'IDS_FULL'],
     ['set-limit', 'TOPICS_FULL'],

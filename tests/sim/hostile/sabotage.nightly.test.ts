@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
-import { Shares } from '@aeron/typed/machine/shares';
+import { CallerQuotas } from '@aeron/typed/machine/caller-quotas';
 import { Screening } from '@aeron/typed/service/screening';
 import { Guard } from '@aeron/typed/topics/service/guard';
-import { Holdings } from '@aeron/typed/topics/store/holdings';
+import { OwnerUsage } from '@aeron/typed/topics/store/owner-usage';
 import { Topics } from '@aeron/typed/topics/store/topics';
 import { replace } from '../../support/replace-method.ts';
 import { chooseRightsPlan, RightsRun } from './rights-run.ts';
@@ -50,12 +50,16 @@ it.each([
 });
 
 it('notices dead letters without a limit', () => {
-  replace(Shares.prototype, 'isFull', (isFull, owner, limit) => limit !== RESERVE_LENGTH / 4 && isFull(owner, limit));
+  replace(
+    CallerQuotas.prototype,
+    'isFull',
+    (isFull, owner, limit) => limit !== RESERVE_LENGTH / 4 && isFull(owner, limit),
+  );
   return expectFinding('disk', (plan) => takes(plan) && plan.disk === 'full' && !plan.rights.includes('create'));
 });
 
-it('notices held messages that count for the share of another key', () => {
-  replace(Holdings.prototype, 'roomLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
+it('notices held messages that count for the quota of another key', () => {
+  replace(OwnerUsage.prototype, 'roomLengthOf', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
   return expectFinding('worker', hoards);
 });
 
@@ -68,6 +72,6 @@ it('notices retention that is planned again although it can delete nothing', () 
 });
 
 it('notices consumers that still count after their removal', () => {
-  replace(Holdings.prototype, 'removeConsumer', () => undefined);
+  replace(OwnerUsage.prototype, 'removeConsumer', () => undefined);
   return expectFinding('removal', takes);
 });

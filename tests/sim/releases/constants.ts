@@ -2,7 +2,7 @@
 /** The constants of the replicated rules. A small recorded log reaches few limits, so they are pinned one by one. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { BUILT_IN_CALLS, type CallRow, POOLS } from '@aeron/services/internal';
+import { BUILT_IN_CALLS, type CallRow, RESOURCES } from '@aeron/services/internal';
 import ts from 'typescript';
 
 export const ADVICE =
@@ -37,11 +37,11 @@ export function replicatedConstants(root: string): string[] {
   const calls = Object.entries<CallRow>(BUILT_IN_CALLS)
     .filter(([, { kind }]) => kind !== 'query')
     .map(([name, { fields, right, work, grows }]) => `${name}(${Object.keys(fields)}) ${right} ${work} [${grows}]`);
-  const pools = Object.entries(POOLS).flatMap(([name, { limit }]) =>
-    typeof limit === 'number' ? `POOLS.${name} = ${limit}` : [],
+  const resources = Object.entries(RESOURCES).flatMap(([name, { limit }]) =>
+    typeof limit === 'number' ? `RESOURCES.${name} = ${limit}` : [],
   );
   const constants = paths.flatMap((path) => constantsOf(readFileSync(join(root, 'packages', path), 'utf8')));
-  return [...constants, ...calls, ...pools].sort();
+  return [...constants, ...calls, ...resources].sort();
 }
 
 export function constantsOf(source: string): string[] {
@@ -55,7 +55,7 @@ export function constantsOf(source: string): string[] {
       const leaves = initializer === undefined ? [] : leavesOf(initializer);
       const value = leaves.map((leaf) => (isProse(leaf.getText()) ? '…' : leaf.getText())).join('');
       const isData = !/=>|;/.test(value) && leaves.some(ts.isNumericLiteral);
-      const isPinned = isData && /^(?!BUILT_IN_CALLS|POOLS)[A-Z]/.test(name.getText());
+      const isPinned = isData && /^(?!BUILT_IN_CALLS|RESOURCES)[A-Z]/.test(name.getText());
       return isPinned ? `${name.getText()} = ${value.replace(/,(?=[)\]}])/g, '')}` : [];
     });
 }

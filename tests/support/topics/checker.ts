@@ -38,7 +38,7 @@ export interface Finding {
 }
 
 /** Retention by size deletes an eighth at a time, and a message has some bytes besides its value. */
-const SURELY_KEPT_SHARE = 0.5;
+const SURELY_KEPT_FRACTION = 0.5;
 /** The clocks of a run agree this well. */
 const CLOCK_TOLERANCE_MS = 100;
 
@@ -177,7 +177,7 @@ class TopicCheck {
     const remaining = new Set(messages.map(({ call }) => call));
     const keptLength = messages.reduce((sum, { call }) => sum + (this.#history.publishes[call]?.length ?? 0), 0);
     // A restore takes messages from the end, so the topic can be short although it has been full.
-    const wasFull = keptLength > SURELY_KEPT_SHARE * (maxBytes ?? keptLength / SURELY_KEPT_SHARE);
+    const wasFull = keptLength > SURELY_KEPT_FRACTION * (maxBytes ?? keptLength / SURELY_KEPT_FRACTION);
     for (const entry of this.#byCall.values()) {
       const { call, era, offset } = entry;
       const { outcome, ended } = this.#history.publishes[call] as Publish;

@@ -15,8 +15,8 @@ export type DiskLevel = typeof DISK_OK | typeof DISK_LOW | typeof DISK_EXHAUSTED
  */
 export const DISK_LEVEL_TIMER_IDS: readonly [number, number, number] = [-100, -101, -102];
 
-/** A disk with less than this share of the reserve is exhausted. */
-export const EXHAUSTED_SHARE = 1 / 16;
+/** A disk with less than this fraction of the reserve is exhausted. */
+export const EXHAUSTED_FRACTION = 1 / 16;
 /** A level ends only with this much more, or each snapshot could change it. */
 const RECOVERY_FACTOR = 1 + 1 / 64;
 
@@ -28,7 +28,7 @@ export interface MemberDisk {
 export function diskLevelOf(usableLength: number, reserveLength: number, previous: DiskLevel): DiskLevel {
   const isBelow = (level: DiskLevel, length: number): boolean =>
     usableLength < length * (previous >= level ? RECOVERY_FACTOR : 1);
-  if (isBelow(DISK_EXHAUSTED, EXHAUSTED_SHARE * reserveLength)) {
+  if (isBelow(DISK_EXHAUSTED, EXHAUSTED_FRACTION * reserveLength)) {
     return DISK_EXHAUSTED;
   }
   return isBelow(DISK_LOW, reserveLength) ? DISK_LOW : DISK_OK;

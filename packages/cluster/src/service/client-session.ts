@@ -120,7 +120,7 @@ export const WAITING_OVERHEAD_LENGTH = 320;
 /** All sessions of one caller together may hold as much as this many. */
 const SESSIONS_PER_CALLER = 4;
 /** The rest of a session's queue is for what one entry sends. */
-const CONGESTED_SHARE = 1 / 4;
+const CONGESTED_FRACTION = 1 / 4;
 
 /** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
@@ -181,7 +181,7 @@ export class SessionEgress {
   }
 
   get isCongested(): boolean {
-    return this.#waitingLength > CONGESTED_SHARE * this.#dependencies.maxWaitingLength;
+    return this.#waitingLength > CONGESTED_FRACTION * this.#dependencies.maxWaitingLength;
   }
 
   /**

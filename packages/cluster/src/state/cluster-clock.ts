@@ -11,7 +11,7 @@ const SLEW_RATE = 0.0005;
 const READING_LIFE_MS = 5000;
 /** A member that can't ask a quorum believes a step forward of its own clock after this time. */
 const LASTING_MS = 60_000;
-/** Until then it lets its wall clock gain this share of the time. */
+/** Until then it lets its wall clock gain this fraction of the time. */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
 const WRONG_OFFSET_MS = 2000;

@@ -12,8 +12,8 @@ const REPORT_DELAY_NS = 100 * NS_PER_MS;
 /** A machine that is always overloaded must not fill the log. */
 const LINES_PER_PERIOD = 10;
 const PERIOD_NS = 10e9;
-/** A part of a pause that is shorter than this share of it is not named. */
-const MIN_SHARE = 0.2;
+/** A part of a pause that is shorter than this fraction of it is not named. */
+const MIN_FRACTION = 0.2;
 
 /** What is known about a pause of a thread. The parts can overlap. */
 export interface PauseInfo {
@@ -40,7 +40,7 @@ export function causeOf({ durationNs, collectingNs, syncingNs, scheduler, work }
   ];
   // A handler during which the thread has collected garbage or lost its processor is not slow.
   const workNs = (work?.durationNs ?? 0) - Math.max(collectingNs, scheduler?.runnableNs ?? 0);
-  const isWorkNamed = work !== undefined && workNs >= MIN_SHARE * durationNs;
+  const isWorkNamed = work !== undefined && workNs >= MIN_FRACTION * durationNs;
   if (isWorkNamed) {
     parts.push([`${work.name} took`, work.durationNs]);
   }
@@ -54,7 +54,7 @@ export function causeOf({ durationNs, collectingNs, syncingNs, scheduler, work }
       ['it was stopped, or blocked in a system call, for', restNs],
     );
   }
-  const named = parts.filter(([, partNs]) => partNs >= MIN_SHARE * durationNs).sort(([, a], [, b]) => b - a);
+  const named = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
   const texts = named.map(([text, partNs]) => `${text} ${inMs(Math.min(partNs, durationNs))} ms`);
   return texts.join('; ') || 'the cause is unknown';
 }

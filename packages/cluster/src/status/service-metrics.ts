@@ -32,7 +32,7 @@ export const SERVICE_METRICS = {
   ],
   topic_bytes: ['gauge', 'What the files of a topic take on this member.'],
   rows: ['gauge', 'Rows of a table.'],
-  used: ['gauge', 'How much of a limit is used. Where each caller has a share, by the caller that is nearest to it.'],
+  used: ['gauge', 'How much of a limit is used. Where each caller has a quota, by the caller that is nearest to it.'],
   limit: ['gauge', 'How much may be used.'],
   version: ['gauge', 'The version whose rules apply.'],
   engine_level: ['gauge', 'The level of the built-in rules that applies.'],

@@ -36,7 +36,7 @@ export function cncFilePath(aeronDirectory: string): string {
 
 /** The reference's term lengths need a file system of at least this many bytes. */
 const ROOMY_SPACE = 2 ** 30;
-/** With terms of this share of the space, about 16 logs fit beside the CnC file. */
+/** With terms of this fraction of the space, about 16 logs fit beside the CnC file. */
 const TERMS_PER_SPACE = 64;
 const FITTING_TERM_MIN_LENGTH = 64 * 1024;
 

@@ -5,7 +5,7 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
 /** Members and local clients can do worse than spend memory, so nothing is gained by limiting them. */
 const TRUSTED = /^(member|local):/;
 const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
-const DEFAULT_SHARE = 0.9;
+const DEFAULT_FRACTION = 0.9;
 const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 
 /** The values of a row's settings. A fixed number comes from the row itself. */
@@ -21,7 +21,7 @@ export interface LedgerBounds {
  * clients on the loopback interface may take all, because they have one address.
  */
 export function shareOf(placeCount: number, each: number | undefined): LedgerBounds {
-  return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_SHARE), exemptsLoopback: true } : { each };
+  return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_FRACTION), exemptsLoopback: true } : { each };
 }
 
 /**

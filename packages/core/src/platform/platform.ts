@@ -156,7 +156,7 @@ export interface Files {
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
   /**
-   * Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a share of the
+   * Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a fraction of the
    * cgroup's limit at most.
    */
   totalSpace(path: string): number;

@@ -77,7 +77,7 @@ export class Sleeper {
     );
   }
 
-  /** Stretches the interval of the sweep for many wait queues, so that it takes a fixed share of the time. */
+  /** Stretches the interval of the sweep for many wait queues, so that it takes a fixed fraction of the time. */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }

@@ -24,14 +24,14 @@ import type { DriverResources } from '../shared/driver-resources.ts';
 
 const TERM_COUNT = 3;
 const DEFAULT_MAX_MEMORY = 2 ** 30;
-const DEFAULT_FILE_SYSTEM_SHARE = 1 / 4;
+const DEFAULT_FILE_SYSTEM_FRACTION = 1 / 4;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** The shares of a limit that running streams can grow into. The rest stays for new streams. */
-const GROWTH_SHARE_OF_IDENTITY = 1 / 2;
-const GROWTH_SHARE_OF_FREE_SPACE = 1 / 3;
+/** The fractions of a limit that running streams can grow into. The rest stays for new streams. */
+const GROWTH_FRACTION_OF_IDENTITY = 1 / 2;
+const GROWTH_FRACTION_OF_FREE_SPACE = 1 / 3;
 /** Booked pages may all be untouched. Even then, half of the free space stays for local publications. */
-const SHARE_OF_FREE_SPACE = 1 / 2;
+const FRACTION_OF_FREE_SPACE = 1 / 2;
 const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
 /**
  * A reservation moves further than it must by a quarter of what is booked, up to this length, so that it moves seldom.
@@ -71,12 +71,12 @@ export class PeerBudgets {
     const { config, platform, limitCounters } = resources;
     const ledger = (name: LimitOf<'driver'>, bounds?: LedgerBounds): Ledger =>
       new Ledger(name, limitCounters(name), bounds);
-    const share = Math.floor(platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_SHARE);
+    const fraction = Math.floor(platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_FRACTION);
     const streamCount =
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
     this.streams = ledger('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
-    this.memory = ledger('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, share) });
+    this.memory = ledger('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, fraction) });
     this.#terms = ledger('TERM_LENGTH', { each: config.peerMaxTermLength });
     this.#warnings = ledger('DRIVER_WARNINGS');
     this.#lookups = ledger('PENDING_LOOKUPS', { exemptsLoopback: true });
@@ -127,10 +127,10 @@ export class PeerBudgets {
 
   /** @param canGiveBack a log that can't would stop for good, so only the free space limits it. */
   mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
-    const isWithinShare = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_SHARE_OF_IDENTITY;
+    const isWithinFraction = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_FRACTION_OF_IDENTITY;
     return canGiveBack
-      ? (isWithinShare || isTrusted(identity)) && this.#fits(length, GROWTH_SHARE_OF_FREE_SPACE)
-      : this.#fits(length, SHARE_OF_FREE_SPACE);
+      ? (isWithinFraction || isTrusted(identity)) && this.#fits(length, GROWTH_FRACTION_OF_FREE_SPACE)
+      : this.#fits(length, FRACTION_OF_FREE_SPACE);
   }
 
   /** A negative length releases memory. */
@@ -173,14 +173,14 @@ export class PeerBudgets {
   }
 
   #spaceRefusal(identity: string, length: number): string | undefined {
-    if (this.#fits(length, isTrusted(identity) ? 1 : SHARE_OF_FREE_SPACE)) {
+    if (this.#fits(length, isTrusted(identity) ? 1 : FRACTION_OF_FREE_SPACE)) {
       return undefined;
     }
     this.memory.count();
     return `the shared memory for all peers together is used up: identity=${identity}: increase the file system of aeron.dir at the other end`;
   }
 
-  #fits(length: number, share: number): boolean {
+  #fits(length: number, fraction: number): boolean {
     const { config, platform } = this.#resources;
     if (!config.performStorageChecks) {
       return true;
@@ -190,7 +190,7 @@ export class PeerBudgets {
       this.#freeDeadlineNs = nowNs + FREE_SPACE_LIFETIME_NS;
       this.#freeLength = platform.files.usableSpace(config.aeronDirectoryName) - this.#promisedLength();
     }
-    return this.sparseLength + length <= this.#freeLength * share;
+    return this.sparseLength + length <= this.#freeLength * fraction;
   }
 }
 

@@ -75,7 +75,7 @@ export const HANDSHAKE_BURST = 32;
  */
 export const CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;
-/** The share of one address and port in these checks. It is enough for the guesses of one socket. */
+/** The quota of one address and port in these checks. It is enough for the guesses of one socket. */
 export const SOURCE_CHECK_RATE = GUESS_RATE;
 /** A handshake that has failed counts as this many without a cookie. So a flood soon needs cookies. */
 export const FAILED_HANDSHAKE_COST = 10;

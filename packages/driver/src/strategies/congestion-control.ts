@@ -70,7 +70,7 @@ export class StaticWindowCongestionControl implements CongestionControl {
   }
 }
 
-/** The window moves in steps of this share of itself, as the position of a status message does. */
+/** The window moves in steps of this fraction of itself, as the position of a status message does. */
 const STEPS_PER_WINDOW = 4;
 
 /** The rate is measured over this many round trips, and at least for this time. */

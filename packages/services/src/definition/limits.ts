@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same
- * commands. An operator's value wins, then one that the code declares, then a share of the first leader's heap or disk.
- * See ADR 229.
+ * commands. An operator's value wins, then one that the code declares, then a fraction of the first leader's heap or
+ * disk. See ADR 229.
  */
 import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';
 import type { DiskLimits, MemoryLimits } from './shape.ts';
 
 /**
- * The default of each limit is at most this share of the heap. The rest is for the garbage collector, for the old rows
- * that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the limit.
- * Those two are outside the heap, but its size stands for the memory that the process was given.
+ * The default of each limit is at most this fraction of the heap. The rest is for the garbage collector, for the old
+ * rows that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the
+ * limit. Those two are outside the heap, but its size stands for the memory that the process was given.
  */
-const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
+const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryLength: 1 / 4,
   keyMemoryLength: 1 / 8,
   answerMemoryLength: 1 / 32,
 };
-/** Limits that add up to more than this share of a member's heap can exhaust it. */
-const SAFE_HEAP_SHARE = 3 / 4;
-const SNAPSHOT_DISK_SHARE = 1 / 32;
-const SNAPSHOT_RESERVE_SHARE = 1 / 8;
+/** Limits that add up to more than this fraction of a member's heap can exhaust it. */
+const SAFE_HEAP_FRACTION = 3 / 4;
+const SNAPSHOT_DISK_FRACTION = 1 / 32;
+const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
 /** However small the reserve is, a few of the longest answers fit. */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 /** Less would leave no room for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
-const MEMORY_LIMIT_NAMES = Object.keys(HEAP_SHARES) as readonly (keyof MemoryLimits)[];
+const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof MemoryLimits)[];
 const DISK_LIMIT_NAMES = ['eventDiskLength', 'topicDiskLength', 'deadLetterDiskLength'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
@@ -53,7 +53,7 @@ export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
   const onDisk = snapshotBounds(info);
   for (const name of MEMORY_LIMIT_NAMES) {
     limits[name] =
-      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapLength * HEAP_SHARES[name], onDisk[name]));
+      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapLength * HEAP_FRACTIONS[name], onDisk[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
     limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
@@ -66,8 +66,8 @@ export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
  * and held messages still grow at a full disk, so they must also fit the reserve. The service itself bounds its tables.
  */
 export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitInfo, 'diskLength' | 'reserveLength'>) {
-  const ofDisk = Math.floor(diskLength * SNAPSHOT_DISK_SHARE);
-  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveLength * SNAPSHOT_RESERVE_SHARE)));
+  const ofDisk = Math.floor(diskLength * SNAPSHOT_DISK_FRACTION);
+  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveLength * SNAPSHOT_RESERVE_FRACTION)));
   return {
     tableMemoryLength: Number.POSITIVE_INFINITY,
     keyMemoryLength: ofDisk,
@@ -108,7 +108,7 @@ export function limitProblem(name: string, length: number | null): string | unde
 
 /** The option of Node for the least heap that holds these limits, and that heap in bytes. */
 export function neededHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
-  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_SHARE;
+  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_FRACTION;
   return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
 }
 

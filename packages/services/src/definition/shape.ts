@@ -265,7 +265,7 @@ export interface MemoryLimits {
   readonly answerMemoryLength: number;
 }
 
-/** Further limits that an operator can change with `setLimit`. Each caller has a share of those for topics. */
+/** Further limits that an operator can change with `setLimit`. Each caller has a quota of those for topics. */
 export interface DiskLimits {
   /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
   readonly eventDiskLength: number;

@@ -23,7 +23,7 @@ import {
   type ValuesOf,
 } from './fields.ts';
 import type { Inspection } from './inspection.ts';
-import { POOLS, type Pool } from './pools.ts';
+import { RESOURCES, type Resource } from './resources.ts';
 import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec } from './results.ts';
 import {
   type Acquired,
@@ -95,7 +95,7 @@ export type CallRow = Subject & {
   readonly fields: Fields;
   readonly result: ResultCodec<unknown>;
   /** What the call can make grow, at once or by a later timer. Each command also stores its answer. */
-  readonly grows: readonly Pool[];
+  readonly grows: readonly Resource[];
   /**
    * The price of the call in the units of `maxWork`, besides that of the bytes that it handles. It limits how many
    * commands one entry of the log runs. Admission also charges each call the time that it has taken.
@@ -589,5 +589,5 @@ export function resultCodecOf<Name extends BuiltInName>(name: Name): ResultCodec
 
 /** Whether a full disk refuses the call. */
 export function needsFreeDisk({ grows }: CallRow): boolean {
-  return grows.some((pool) => POOLS[pool].needsFreeDisk);
+  return grows.some((resource) => RESOURCES[resource].needsFreeDisk);
 }

@@ -53,11 +53,11 @@ export interface CallerInfo {
   /** Its topics, including one for the dead letters of each of its shared consumers. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** What it has published to any topic, and is still stored. That counts for its share of `topicDiskLength`. */
+  /** What it has published to any topic, and is still stored. That counts for its quota of `topicDiskLength`. */
   readonly topicBytes: number;
-  /** What counts for its share of `deadLetterDiskLength`. */
+  /** What counts for its quota of `deadLetterDiskLength`. */
   readonly deadLetterBytes: number;
-  /** What counts for its share of the memory for messages that its workers have not done. */
+  /** What counts for its quota of the memory for messages that its workers have not done. */
   readonly heldBytes: number;
 }
 

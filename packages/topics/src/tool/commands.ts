@@ -371,7 +371,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
   await showSettings(call, info);
 }
 
-/** Without keys, a topic has no owner, and by default no share. */
+/** Without keys, a topic has no owner, and by default no quota. */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);
   if (info.owner === '' || info.maxBytes === null || info.sentBackOffset !== undefined || call.settings.standby) {
@@ -382,7 +382,7 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
     const details = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
     const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE';
     call.warn(
-      `publishing will stop at the share of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
+      `publishing will stop at the quota of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
     );
   }
 }

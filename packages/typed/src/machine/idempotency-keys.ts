@@ -2,14 +2,14 @@
 /**
  * The first result for each idempotency key of a caller, and the first offset for each id of a topic's messages. A key
  * holds for `keyMaxTtlMs` if there is room, and always for `keyTtlMs`. When the younger keys of an owner use all of its
- * share, its new ones are refused.
+ * quota, its new ones are refused.
  */
 
 import { fail } from '@aeron/core/internal';
 import type { ServiceLimits } from '@aeron/services/internal';
+import { CallerQuotas, type Usage } from './quotas.ts';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import type { RowLoader, Section } from './sections.ts';
-import { Shares, type Usage } from './shares.ts';
 
 /** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
 export const MAX_DROPS_PER_STEP = 1000;
@@ -17,7 +17,7 @@ export const MAX_DROPS_PER_STEP = 1000;
 const MAX_DROPS_FOR_ROOM = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-/** The keys of a caller, or with `topicId`, the ids of a topic. What is added counts for the share of `owner`. */
+/** The keys of a caller, or with `topicId`, the ids of a topic. What is added counts for the quota of `owner`. */
 export interface KeyScope {
   readonly owner: string;
   readonly topicId?: number | undefined;
@@ -49,7 +49,7 @@ interface KeyQueue {
 const idOfScope = ({ owner, topicId }: KeyScope): number | string => topicId ?? owner;
 
 export class IdempotencyKeys {
-  readonly shares = new Shares();
+  readonly quotas = new CallerQuotas();
   readonly #queues = new Map<number | string, KeyQueue>();
   readonly #scalars: { nextKeySweepMs: number };
 
@@ -80,15 +80,15 @@ export class IdempotencyKeys {
     this.#append(queue, key, timeMs, queue.hasIds ? accountIndexOf(queue, owner) : callHash, outcome);
   }
 
-  /** While the share of the owner is full, drops the keys of the scope that are no longer sure to hold. */
+  /** While the quota of the owner is full, drops the keys of the scope that are no longer sure to hold. */
   makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
     for (let count = 0; queue !== undefined && count < MAX_DROPS_FOR_ROOM; count++) {
-      if (!(this.shares.isFull(scope.owner, keyMemoryLength) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
+      if (!(this.quotas.isFull(scope.owner, keyMemoryLength) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
         break;
       }
     }
-    return this.shares.usageOf(scope.owner, keyMemoryLength);
+    return this.quotas.usageOf(scope.owner, keyMemoryLength);
   }
 
   /** Drops keys whose time is over. It begins with the scope whose oldest key has been due for longest. */
@@ -97,7 +97,7 @@ export class IdempotencyKeys {
       return;
     }
     const ttlOf = ({ hasIds }: KeyQueue): number =>
-      hasIds || this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs;
+      hasIds || this.quotas.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs;
     const dueOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
     const due = [...this.#queues.values()].filter((queue) => dueOf(queue) < nowMs).sort((a, b) => dueOf(a) - dueOf(b));
     let dropsLeft = MAX_DROPS_PER_STEP;
@@ -122,8 +122,8 @@ export class IdempotencyKeys {
   passOnIds(caller: string, heir: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
       if (account.owner === caller) {
-        this.shares.add(caller, -account.memoryLength);
-        this.shares.add(heir, account.memoryLength);
+        this.quotas.add(caller, -account.memoryLength);
+        this.quotas.add(heir, account.memoryLength);
         account.owner = heir;
       }
     }
@@ -140,7 +140,7 @@ export class IdempotencyKeys {
   #close({ id, accounts }: KeyQueue): void {
     this.#queues.delete(id);
     for (const { owner, memoryLength } of accounts) {
-      this.shares.add(owner, -memoryLength);
+      this.quotas.add(owner, -memoryLength);
     }
   }
 
@@ -168,7 +168,7 @@ export class IdempotencyKeys {
   #charge({ hasIds, accounts }: KeyQueue, tag: number, length: number): void {
     const account = accounts[hasIds ? tag : 0] ?? fail(`an id belongs to no account: tag=${tag}`);
     account.memoryLength += length;
-    this.shares.add(account.owner, length);
+    this.quotas.add(account.owner, length);
   }
 }
 

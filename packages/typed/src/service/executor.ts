@@ -423,7 +423,7 @@ export class Executor implements TopicHost {
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
-  /** The message counts for the share of the caller. Its bytes reach the hash of the results when it is appended. */
+  /** The message counts for the quota of the caller. Its bytes reach the hash of the results when it is appended. */
   #publish(topic: string, value: unknown, options: object | undefined): void {
     const effects = this.#effectsOf('publish');
     const { topics, work } = this.#state;

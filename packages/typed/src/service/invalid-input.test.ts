@@ -141,7 +141,7 @@ it('an incomplete row of the table does not compile', () => {
     { kind, doc, fields, result, right, work },
     // @ts-expect-error It has no price.
     { kind, doc, fields, result, right, grows },
-    // @ts-expect-error It makes something grow that is no pool.
+    // @ts-expect-error It makes something grow that is no resource.
     { kind, doc, fields, result, right, grows: ['files'], work },
     // @ts-expect-error Its right is about a topic, but it names none.
     { kind, doc, fields: {}, result, right, grows, work },

@@ -10,14 +10,14 @@ import {
   heapProblem,
   isBuiltInCommand,
   type Outcome,
-  POOL_NAMES,
-  type Pool,
   parentOf,
+  RESOURCE_NAMES,
+  type Resource,
   type Rules,
   SPAN,
 } from '@aeron/services/internal';
 import type { Execution } from '../machine/budgets.ts';
-import { type Usage, usageText } from '../machine/shares.ts';
+import { type Usage, usageText } from '../machine/caller-quotas.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { shownConsumers, shownTopics } from '../topics/service/topic-usage.ts';
 import { timedInfoOf } from '../topics/store/consumer-waits.ts';
@@ -29,9 +29,9 @@ const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
 const COUNTER_BATCH_COUNT = 32;
-/** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
-const WARNING_SHARE = 0.8;
-const RELIEF_SHARE = 0.5;
+/** A warning comes at the first fraction of a limit. It can come again after the usage was below the second. */
+const WARNING_FRACTION = 0.8;
+const RELIEF_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
 
 type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
@@ -281,7 +281,7 @@ export class Observer {
     // The limits are known only when the first version has begun.
     if (scalars.version > 0) {
       const usages = this.#requests.usage();
-      for (const name of POOL_NAMES) {
+      for (const name of RESOURCE_NAMES) {
         yield [labelOf('used', { name }), usages[name].used];
         yield [labelOf('limit', { name }), Math.max(1, usages[name].limit)];
         this.#warnAbout(name, usages[name]);
@@ -289,16 +289,16 @@ export class Observer {
     }
   }
 
-  #warnAbout(pool: Pool, usage: Usage): void {
+  #warnAbout(resource: Resource, usage: Usage): void {
     const { context } = this.#cluster;
     const { used, limit } = usage;
-    if (used < RELIEF_SHARE * limit) {
-      if (this.#warned.delete(pool)) {
-        context.notice(`a limit of the service is no longer near: name=${pool} used=${used} limit=${limit}`);
+    if (used < RELIEF_FRACTION * limit) {
+      if (this.#warned.delete(resource)) {
+        context.notice(`a limit of the service is no longer near: name=${resource} used=${used} limit=${limit}`);
       }
-    } else if (used >= WARNING_SHARE * limit && !this.#warned.has(pool)) {
-      this.#warned.add(pool);
-      const text = `a limit of the service is near: ${usageText(pool, usage)}`;
+    } else if (used >= WARNING_FRACTION * limit && !this.#warned.has(resource)) {
+      this.#warned.add(resource);
+      const text = `a limit of the service is near: ${usageText(resource, usage)}`;
       context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
     }
   }

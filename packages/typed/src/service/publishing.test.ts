@@ -73,7 +73,7 @@ describe('a handler that publishes', () => {
     expect(textOf(start().ann.attempt('misuse', args))).toContain(problem);
   });
 
-  it('uses the share of its caller, and a refusal leaves the idempotency key unused', () => {
+  it('uses the quota of its caller, and a refusal leaves the idempotency key unused', () => {
     const { service, member, ann } = start();
     const limit = (length: number) => member.log(messageFor(member, 'setLimit', { name: 'topicDiskLength', length }));
     const place = () => codeOf(ann.log(ann.command('place', { id: 'a' }, { idempotencyKey: 'k' })).outcome);

@@ -302,7 +302,7 @@ describe('a caller', () => {
     ]);
   });
 
-  it('only uses up its own share of keys, and a topic has a limit of consumers', () => {
+  it('only uses up its own quota of keys, and a topic has a limit of consumers', () => {
     const { callerOf, send } = start(service);
     const [ada, bob] = [callerOf('ada'), callerOf('bob')];
     const codes = Array.from({ length: 20 }, (_, key) => ada('join', 'a@x', `${key}`)?.[0]);

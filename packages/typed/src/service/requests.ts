@@ -19,14 +19,14 @@ import {
   isList,
   MAX_LIST_COUNT,
   NO_RULES,
-  type Pool,
+  type Resource,
   type Rules,
   type RulesInForce,
   SET_LIMIT,
 } from '@aeron/services/internal';
 import type { Execution } from '../machine/budgets.ts';
+import type { Usage } from '../machine/caller-quotas.ts';
 import { Replies } from '../machine/replies.ts';
-import type { Usage } from '../machine/shares.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { isNote, onNote } from '../topics/service/leader-notes.ts';
 import { setLimit } from './administration.ts';
@@ -79,7 +79,7 @@ export class Requests {
   }
 
   /** How much of each limited resource is in use. Call it only after the first version has begun. */
-  usage(): Readonly<Record<Pool, Usage>> {
+  usage(): Readonly<Record<Resource, Usage>> {
     return {
       ...this.#state.usage(this.rules),
       readers: this.#topics.readerUsage,

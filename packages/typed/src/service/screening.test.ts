@@ -14,7 +14,7 @@ const shop = defineService(shape)
   .command('miss', v.void(), ({ fail }) => fail('SOLD_OUT'))
   .allow('topics', () => true);
 const closed = shop.allow('order', () => false);
-/** The share of the reserve is 3,000 bytes, so it has room for three such entries. */
+/** The quota of the reserve is 3,000 bytes, so it has room for three such entries. */
 const FULL = { isDiskFull: true, length: 1000 - ENTRY_OVERHEAD_LENGTH };
 
 function start(definition: Definition = shop) {
@@ -159,7 +159,7 @@ describe('at a full disk', () => {
     expect([...messages, withKey()].map((message) => ann.screen(message, FULL).passes)).toEqual([true, true, true]);
   });
 
-  it('a caller has one share of the reserve for its consumers, and one for its other calls, until a snapshot', () => {
+  it('a caller has one quota of the reserve for its consumers, and one for its other calls, until a snapshot', () => {
     const { service, ann } = start();
     const usage = () => service.requests.usage().reserveLogLength;
     const [take, deletion] = [messageFor(ann, 'aeron.take'), messageFor(ann, 'aeron.delete')];
@@ -172,7 +172,7 @@ describe('at a full disk', () => {
   });
 
   it.each(['acquire', 'commit', 'join', 'reset', 'dropConsumer', 'redeliver'] as const)(
-    '%s counts for the share of the consumers',
+    '%s counts for the quota of the consumers',
     (name) => {
       const { ann } = start();
       const consumer = 'single';
@@ -183,7 +183,7 @@ describe('at a full disk', () => {
     },
   );
 
-  it('a new session has no new share, another caller has half of one, and a member needs none', () => {
+  it('a new session has no new quota, another caller has half of one, and a member needs none', () => {
     const { service } = start();
     const clients = ['ann', 'ann', 'bob', MEMBER].map((who) => service.connect(who));
     expect(clients.map((client) => passCountOf(client, client.hello(), FULL))).toEqual([3, 0, 2, 20]);

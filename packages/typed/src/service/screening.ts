@@ -32,8 +32,8 @@ import {
   STATUS,
 } from '@aeron/services/internal';
 import { unpacked } from '../machine/budgets.ts';
+import { CallerQuotas, fullestOf, type Usage, usageText } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';
-import { fullestOf, Shares, type Usage, usageText } from '../machine/shares.ts';
 import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.ts';
 import { refusalOfStep } from '../topics/service/feeding.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
@@ -42,7 +42,7 @@ import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
 /** The part of the storage reserve that the consumers of one caller may take, and its other calls too. */
-const RESERVE_SHARE = 1 / 32;
+const RESERVE_FRACTION = 1 / 32;
 
 export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 
@@ -74,7 +74,7 @@ export class Screening {
   /** For each session, the time at which its tolerated requests so far are paid for. */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
   /** The log that callers have added at a full disk. Their consumers must not use up what they need for deleting. */
-  #reserveLog = { consuming: new Shares(), other: new Shares() };
+  #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
   constructor(dependencies: RequestDependencies, answerQuery: QueryAnswerer) {
     this.#dependencies = dependencies;
@@ -88,7 +88,7 @@ export class Screening {
 
   /** The log before a snapshot can be deleted. */
   onSnapshot(): void {
-    this.#reserveLog = { consuming: new Shares(), other: new Shares() };
+    this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
   /** Whether a message of the log should not have got there. Then the leader screens the next ones of its caller. */
@@ -210,7 +210,7 @@ export class Screening {
     return { kind: hasKey ? 'tolerated' : 'answered', outcome: notLogged(outcome) };
   }
 
-  /** A call that needs no free disk still adds to the log, so each client has a share of the reserve for that. */
+  /** A call that needs no free disk still adds to the log, so each client has a quota of the reserve for that. */
   #refusalAtFullDisk(
     session: ClientSession,
     request: Request | undefined,
@@ -224,12 +224,12 @@ export class Screening {
     if (isMember(session)) {
       return undefined;
     }
-    const shares = row?.right === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
-    const usage = shares.usageOf(identityOf(session), this.#reserveLimit);
+    const quotas = row?.right === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
+    const usage = quotas.usageOf(identityOf(session), this.#reserveLimit);
     if (usage.used >= usage.limit) {
       return notLogged(failure('DISK_FULL', `the disks are nearly full: ${usageText('reserveLogLength', usage)}`));
     }
-    shares.add(identityOf(session), length);
+    quotas.add(identityOf(session), length);
     return undefined;
   }
 
@@ -243,7 +243,7 @@ export class Screening {
   }
 
   get #reserveLimit(): number {
-    return Math.floor(RESERVE_SHARE * this.#dependencies.state.scalars.reserveLength);
+    return Math.floor(RESERVE_FRACTION * this.#dependencies.state.scalars.reserveLength);
   }
 
   #tolerates(session: ClientSession, length: number): boolean {

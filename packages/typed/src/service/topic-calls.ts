@@ -8,10 +8,10 @@ import {
   type Command,
   type HandlerCall,
   type Outcome,
-  POOLS,
+  RESOURCES,
 } from '@aeron/services/internal';
 import { type Execution, refusal } from '../machine/budgets.ts';
-import type { Usage } from '../machine/shares.ts';
+import type { Usage } from '../machine/caller-quotas.ts';
 import type { Caller } from '../state/service-state.ts';
 import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
@@ -39,7 +39,7 @@ export class TopicCalls {
 
   /** How much of the quota for waiting reads is in use. */
   get readerUsage(): Usage {
-    return this.#readers.shares.usage(POOLS.readers.limit);
+    return this.#readers.quotas.usage(RESOURCES.readers.limit);
   }
 
   applyCommand(session: ClientSession, caller: Caller, name: BuiltInCommand, command: Command): Execution {

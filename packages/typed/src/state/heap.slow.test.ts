@@ -111,7 +111,7 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
       } else {
         state.callers.store(caller, index, stored);
       }
-      return state[part].shares.usage(1).used;
+      return state[part].quotas.usage(1).used;
     });
     expect(ratio).toBeLessThan(2);
   });
@@ -130,7 +130,7 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
   const length = heapLength + after.external - before.external;
   expect(length).toBeLessThan(150 * 1024 ** 2);
   expect(heapLength).toBeLessThan(length / 6);
-  expect(length).toBeLessThan(1.25 * keys.shares.usage(1).used);
+  expect(length).toBeLessThan(1.25 * keys.quotas.usage(1).used);
   expect([0, 500_000, 999_999, -1].map((index) => keys.get({ owner: '' }, keyOf(index))?.callHash)).toEqual([
     0,
     500_000,
@@ -147,7 +147,7 @@ it('callers that once had many answers take less than twice what is counted', ()
       callers.store(caller, id, outcome);
     }
     callers.onCommand(index, '', 0, 199, 0);
-    return callers.shares.usage(1).used;
+    return callers.quotas.usage(1).used;
   });
   expect(ratio).toBeLessThan(2);
 });

@@ -23,6 +23,7 @@ import {
   withLimitsInForce,
 } from '@aeron/services/internal';
 import { Work } from '../machine/budgets.ts';
+import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
 import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
 import {
@@ -33,7 +34,6 @@ import {
   type SectionName,
   writeSections,
 } from '../machine/sections.ts';
-import { Shares } from '../machine/shares.ts';
 import { topicUsage } from '../topics/service/topic-usage.ts';
 import { topicLoaderOf, topicSections } from '../topics/store/topic-snapshot.ts';
 import type { TopicFiles } from '../topics/store/topics.ts';
@@ -168,7 +168,7 @@ export class ServiceState {
     const { limits } = rules;
     return {
       tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
-      answerMemoryLength: this.callers.shares.usage(limits.answerMemoryLength),
+      answerMemoryLength: this.callers.quotas.usage(limits.answerMemoryLength),
       ...topicUsage(this, rules),
     };
   }
@@ -253,7 +253,7 @@ type StoredCaller = readonly [
 ];
 
 class Callers {
-  readonly shares = new Shares();
+  readonly quotas = new CallerQuotas();
   readonly #work: Work;
   /** Ordered by last activity, the longest silent caller first. */
   readonly #callers = new Map<number, Caller>();
@@ -295,7 +295,7 @@ class Callers {
     const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
     this.#append(callerId, caller);
     // That bounds the number of callers, and with it the sections of a snapshot.
-    this.shares.add(identity, QUEUE_LENGTH);
+    this.quotas.add(identity, QUEUE_LENGTH);
     return caller;
   }
 
@@ -325,7 +325,7 @@ class Callers {
       this.#work.total++;
     }
     if (answers.memoryLength < memoryLength) {
-      this.shares.add(identity, answers.memoryLength - memoryLength);
+      this.quotas.add(identity, answers.memoryLength - memoryLength);
     }
     return caller;
   }
@@ -339,7 +339,7 @@ class Callers {
   store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {
     const { memoryLength } = answers;
     answers.add(id, id, 0, outcome);
-    this.shares.add(identity, answers.memoryLength - memoryLength);
+    this.quotas.add(identity, answers.memoryLength - memoryLength);
   }
 
   /**
@@ -347,10 +347,10 @@ class Callers {
    * identity.
    */
   trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
-    const { shares } = this;
-    if (shares.isFull(identity, limit)) {
-      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => shares.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
-      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => shares.isFull(identity, limit));
+    const { quotas } = this;
+    if (quotas.isFull(identity, limit)) {
+      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => quotas.isFull(identity, limit));
     }
   }
 
@@ -371,7 +371,7 @@ class Callers {
       }
       this.#remove(callerId, caller);
       this.#last = undefined; // it must not keep the answers alive
-      this.shares.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
+      this.quotas.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
     }
   }
 

@@ -8,8 +8,8 @@ import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
 import { EVENTS_TOPIC } from '@aeron/services/wire/topic-values';
 import fc from 'fast-check';
 import { packed, storable } from '../machine/budgets.ts';
+import { CallerQuotas } from '../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../machine/idempotency-keys.ts';
-import { Shares } from '../machine/shares.ts';
 import { Deliveries } from '../topics/store/deliveries.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';
 import { Outline } from '../topics/store/outline.ts';
@@ -337,7 +337,7 @@ it('a caller keeps only the answers that it may lack, and no other identity can 
     callers.add(2 + id, 'greedy', 1, id);
     callers.trim('greedy', id, small);
   }
-  expect(callers.shares.usage(20_000).used).toBeLessThan(20_000);
+  expect(callers.quotas.usage(20_000).used).toBeLessThan(20_000);
   expect(Array.from(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
     997, 998, 999,
   ]);
@@ -357,7 +357,7 @@ it('a sweep drops the keys that have been due for longest, wherever their caller
   }
   keys.add({ owner: 'quiet' }, 'key', { outcome: NO_RESULT, callHash: 0, timeMs: 1 });
   keys.expire(1e9, NO_RULES.limits);
-  expect([...keys.shares.identities]).toEqual(['busy']);
+  expect([...keys.quotas.identities]).toEqual(['busy']);
 });
 
 it('identities that have gone leave room for new ones', () => {
@@ -396,11 +396,11 @@ it('the default limits carry 10,000 keys a second for good, each for two minutes
 });
 
 it('identities that take all they can get leave room for the next, and stay below twice the limit', () => {
-  const shares = new Shares();
+  const quotas = new CallerQuotas();
   const amounts = ['a', 'b', 'c', 'd'].map((identity) => {
     let amount = 0;
-    for (; !shares.isFull(identity, 1024); amount++) {
-      shares.add(identity, 1);
+    for (; !quotas.isFull(identity, 1024); amount++) {
+      quotas.add(identity, 1);
     }
     return amount;
   });

@@ -5,7 +5,7 @@ import type { Message, Topic, TopicClient } from '@aeron/topics';
 export const VALUE_LENGTH = 3000;
 const READER_COUNT = 8;
 /** Retention by size deletes an eighth at a time, and a message has some bytes besides its value. */
-const SURELY_KEPT_SHARE = 0.5;
+const SURELY_KEPT_FRACTION = 0.5;
 
 export interface Write {
   readonly serial: number;
@@ -88,7 +88,7 @@ async function compareTopic(topic: Topic, writes: ReadonlyMap<number, Write>): P
     }
     seen.add(serial);
   }
-  const keptOffset = maxBytes !== null && bytes >= SURELY_KEPT_SHARE * maxBytes ? firstOffset : 0;
+  const keptOffset = maxBytes !== null && bytes >= SURELY_KEPT_FRACTION * maxBytes ? firstOffset : 0;
   const lost = [...writes.values()].filter(
     ({ serial, stored }) => stored !== undefined && stored.offset >= keptOffset && !seen.has(serial),
   );

@@ -119,7 +119,7 @@ async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Cli
     site.supervisor.excuse(node);
   }
   await site.reconnect();
-  // Otherwise their share would stop the dead letters before the disk does.
+  // Otherwise their quota would stop the dead letters before the disk does.
   await site.client.setLimit('deadLetterDiskLength', '1g');
   await site.create('orders');
   await site.create('churn', '1m');

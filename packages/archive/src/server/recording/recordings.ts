@@ -16,7 +16,7 @@ import type { ActiveRecording } from './active-recording.ts';
 import type { Deletions } from './deletions.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
 
-const CLUSTER_THRESHOLD_SHARE = 1 / 16;
+const CLUSTER_THRESHOLD_FRACTION = 1 / 16;
 
 /** A stream that a client wants to be recorded. */
 export interface RequestedRecording {
@@ -261,7 +261,7 @@ export class Recordings {
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
     const usableSpace = platform.files.usableSpace(archiveDirectoryName);
     const threshold = isForCluster
-      ? Math.floor(CLUSTER_THRESHOLD_SHARE * lowStorageSpaceThreshold)
+      ? Math.floor(CLUSTER_THRESHOLD_FRACTION * lowStorageSpaceThreshold)
       : lowStorageSpaceThreshold;
     if (usableSpace <= threshold) {
       const details = `threshold=${threshold} <= usableSpace=${usableSpace}`;

@@ -73,11 +73,11 @@ export class StatusDisplay {
 
   showSessionCount(sessionCount: number, relayedCount: number): void {
     const { config, counters, onError } = this.#dependencies;
-    const share = sessionCount / config.maxConcurrentSessions;
+    const fraction = sessionCount / config.maxConcurrentSessions;
     counters.openSessions.set(sessionCount);
     counters.relayedSessions.set(relayedCount);
-    this.#hasWarnedOfSessions &&= share >= RELAXED;
-    if (share >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
+    this.#hasWarnedOfSessions &&= fraction >= RELAXED;
+    if (fraction >= NEARLY_FULL && !this.#hasWarnedOfSessions && this.#view.isAppending) {
       this.#hasWarnedOfSessions = true;
       const details = `sessionCount=${sessionCount} aeron.cluster.max.sessions=${config.maxConcurrentSessions}`;
       onError(new AeronError('CLUSTER', `the cluster is near its limit of sessions: ${details}`, { category: 'WARN' }));

@@ -25,12 +25,12 @@ const CHECK_INTERVAL_NS = 100e6;
 const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this many reserves. */
 const WARNING_FACTOR = 2;
-/** While the others have room, a leader goes on down to this share of its reserve, until its leadership transfer. */
-const LEADER_SHARE = 3 / 4;
+/** While the others have room, a leader goes on down to this fraction of its reserve, until its leadership transfer. */
+const LEADER_FRACTION = 3 / 4;
 /** A member that has no room to follow says so more often than this. */
 const REPORT_LIFE_NS = 5e9;
-/** While the disks are low, a snapshot follows after this share of the reserve in the log, so that it is purged. */
-const SNAPSHOT_SHARE = 1 / 64;
+/** While the disks are low, a snapshot follows after this fraction of the reserve in the log, so that it is purged. */
+const SNAPSHOT_FRACTION = 1 / 64;
 /** Or after this time, which then doubles. A follower that has missed a snapshot frees nothing until the next ones. */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';
@@ -110,7 +110,7 @@ export class StorageReserve {
     const { config, readiness, roster } = this.#dependencies;
     const { admission, view } = this.#parts;
     const disks = [{ memberId: roster.memberId, level: this.ownLevel }, ...view.followerDisks];
-    const isOwnUrgent = this.#usableLength < LEADER_SHARE * config.storageReserveLength;
+    const isOwnUrgent = this.#usableLength < LEADER_FRACTION * config.storageReserveLength;
     const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
     const isShut = level !== DISK_OK && !admission.validatesCalls();
@@ -204,7 +204,8 @@ export class StorageReserve {
     const isLate = nowNs > timeNs + waitNs;
     const isDue =
       this.#loggedLevel !== DISK_OK &&
-      (view.commitPosition > logPosition + SNAPSHOT_SHARE * (config.storageReserveLength || Number.POSITIVE_INFINITY) ||
+      (view.commitPosition >
+        logPosition + SNAPSHOT_FRACTION * (config.storageReserveLength || Number.POSITIVE_INFINITY) ||
         isLate);
     this.#wantsSnapshot &&= this.isNear || this.lowMemberIds.length > 0;
     if ((isDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {

@@ -15,9 +15,9 @@ import type { PeerMessage } from './member-inbox.ts';
 import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
-/** The longest time for which a position is held, and its largest share of the heartbeat interval. */
+/** The longest time for which a position is held, and its largest fraction of the heartbeat interval. */
 const HOLD_NS = 50_000_000;
-const HOLD_SHARE = 1 / 4;
+const HOLD_FRACTION = 1 / 4;
 /** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
 const MAX_HELD_LENGTH = 4096;
 /** Each link to an endpoint that is no member's costs a publication, so there are few, and they end soon. */
@@ -191,7 +191,7 @@ class MemberLink extends RetriedPublication {
     super(dependencies, channelTo(dependencies, endpoint, owner), dependencies.config.consensusStreamId);
     this.endpoint = endpoint;
     this.#writer = writer;
-    const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
+    const holdNs = Math.min(HOLD_NS, HOLD_FRACTION * dependencies.config.leaderHeartbeatIntervalNs);
     this.commits = new CommitPacer((message) => this.send(message), holdNs);
   }
 

@@ -8,7 +8,7 @@ import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type Task, withOpenFile } from '@aeron/core/internal';
-import { DISK_LOW, DISK_OK, EXHAUSTED_SHARE } from '../../consensus/disk-levels.ts';
+import { DISK_LOW, DISK_OK, EXHAUSTED_FRACTION } from '../../consensus/disk-levels.ts';
 import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import { type ModuleDependencies, usableLengthOf } from '../base/module-dependencies.ts';
@@ -66,7 +66,7 @@ export class RepairRoom {
       this.#deleteOtherFiles(lists);
     }
     // The others may be below their reserve too, and need this member to delete.
-    const neededLength = Math.ceil(lackingLength + 2 * EXHAUSTED_SHARE * storageReserveLength);
+    const neededLength = Math.ceil(lackingLength + 2 * EXHAUSTED_FRACTION * storageReserveLength);
     const fits = usableLengthOf(disk) >= neededLength;
     this.#tooLarge = fits ? undefined : { logPosition, lists };
     this.#report(fits, neededLength);
@@ -136,7 +136,7 @@ export class RepairRoom {
       .map((path) => ({ path, length: files.length(path) }))
       .sort((a, b) => b.length - a.length);
     if (longest !== undefined) {
-      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_SHARE * config.storageReserveLength);
+      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveLength);
       withOpenFile(files, longest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
     }
   }

@@ -5,7 +5,7 @@ const MIB = 1024 ** 2;
 const TERM_LENGTH = 16 * MIB;
 const LEADER_LENGTH_PER_MS = 50_000;
 
-/** A minute at the limit, with a follower that has this share of the leader's speed. */
+/** A minute at the limit, with a follower that has this fraction of the leader's speed. */
 function minuteWith(shareAt: (ms: number) => number) {
   const pace = new Pace();
   const result = { waitedMs: 0, longestLag: 0 };

@@ -8,9 +8,9 @@
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** Nobody waits for a voter that has recorded nothing for this long. */
 const SILENCE_NS = 250_000_000;
-/** The leader waits for at most this time at once, and on average for at most this share of the time. */
+/** The leader waits for at most this time at once, and on average for at most this fraction of the time. */
 const MAX_WAIT_NS = 1_000_000_000;
-const WAIT_SHARE = 0.25;
+const WAIT_FRACTION = 0.25;
 
 export class Pace {
   #creditNs = MAX_WAIT_NS;
@@ -31,7 +31,10 @@ export class Pace {
     const passedNs = nowNs - this.#lastNs;
     const isLagging = commitPosition - slowestPosition > Math.max(termLength / 2, MIN_LAG_LENGTH);
     this.#lastNs = nowNs;
-    this.#creditNs = Math.min(this.#creditNs + WAIT_SHARE * passedNs - (this.#isWaiting ? passedNs : 0), MAX_WAIT_NS);
+    this.#creditNs = Math.min(
+      this.#creditNs + WAIT_FRACTION * passedNs - (this.#isWaiting ? passedNs : 0),
+      MAX_WAIT_NS,
+    );
     if (slowestPosition !== this.#position) {
       this.#position = slowestPosition;
       this.#movedNs = nowNs;

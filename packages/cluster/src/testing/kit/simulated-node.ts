@@ -243,7 +243,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /**
-   * Lets the node run only for this share of each 100 ms, as the CPU limit of a container does. It lasts until
+   * Lets the node run only for this fraction of each 100 ms, as the CPU limit of a container does. It lasts until
    * `resume`, also across restarts.
    */
   limitCpu(share: number): void {

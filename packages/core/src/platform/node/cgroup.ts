@@ -6,7 +6,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 
 /** The heap may take half of the limit, of which the state of a service fills less than half. */
-const SHARED_MEMORY_SHARE = 2 / 5;
+const SHARED_MEMORY_FRACTION = 2 / 5;
 const ROOT = '/sys/fs/cgroup';
 
 /** It is read once, because that takes several files, and members check their free space many times a second. */
@@ -23,7 +23,7 @@ export function cgroupMemoryLength(): number {
 
 /** The bytes that the processes of this cgroup may keep in file systems that lie in memory. */
 export function sharedMemoryAllowance(): number {
-  return Math.floor(cgroupMemoryLength() * SHARED_MEMORY_SHARE);
+  return Math.floor(cgroupMemoryLength() * SHARED_MEMORY_FRACTION);
 }
 
 /** The bytes that they keep there now. 0 if the kernel does not tell. */

@@ -5,8 +5,8 @@ import { BlockList, isIP } from 'node:net';
 import type { CallError } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { type GatewayPlan, isLoopback } from '../plan/plan.ts';
+import { GatewayQuotas, OpenRate } from './gateway-quotas.ts';
 import { type OnError, refusal } from './refusal.ts';
-import { OpenRate, Shares } from './shares.ts';
 import { type Line, networkOf, Sockets } from './sockets.ts';
 import { type Bearer, familyOf, type Pass, Tokens } from './tokens.ts';
 
@@ -17,8 +17,8 @@ export class Gate {
   readonly onError: OnError;
   readonly tokens: Tokens;
   readonly sockets: Sockets;
-  readonly connections: Shares;
-  readonly buffers = new Shares('bufferLength', GATEWAY_LIMITS.bufferLength);
+  readonly connections: GatewayQuotas;
+  readonly buffers = new GatewayQuotas('bufferLength', GATEWAY_LIMITS.bufferLength);
   readonly opens: OpenRate;
   readonly visits = new Set<Visit>();
   readonly #proxies = new BlockList();
@@ -29,7 +29,7 @@ export class Gate {
     this.onError = onError;
     this.tokens = new Tokens(plan, onError);
     this.sockets = new Sockets(plan.maxConnections);
-    this.connections = new Shares('maxConnections', plan.maxConnections);
+    this.connections = new GatewayQuotas('maxConnections', plan.maxConnections);
     this.opens = new OpenRate(plan.maxConnections);
     plan.proxies.forEach((network) => void this.#proxies.addSubnet(...network));
   }

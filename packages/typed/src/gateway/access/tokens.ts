@@ -8,9 +8,9 @@ import { FORMATS, refuseNewer, versionOfText } from '@aeron/core/internal';
 import { CallError, MAX_TOKEN_LENGTH, messageOf } from '@aeron/services/internal';
 import { decodeProtectedHeader, type JWTPayload, jwtVerify } from 'jose';
 import { type GatewayPlan, TOKEN_ADVICE } from '../plan/plan.ts';
+import { Queues } from './gateway-quotas.ts';
 import { type ProviderKeys, providerKeys } from './provider-keys.ts';
 import { asCallError, type OnError, refusal, warning } from './refusal.ts';
-import { Queues } from './shares.ts';
 import { Watched } from './watched.ts';
 
 /** The name of a key has no colon. */

@@ -4,8 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
 import { DEFAULT_TIMEOUT_MS, LONGEST_MESSAGE } from '@aeron/services/internal';
+import { Queues } from '../access/gateway-quotas.ts';
 import { refusal } from '../access/refusal.ts';
-import { Queues } from '../access/shares.ts';
 import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';
 import type { Exchange } from './exchange.ts';
 

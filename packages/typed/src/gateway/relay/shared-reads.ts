@@ -24,7 +24,7 @@ import { TopicTail } from './topic-tail.ts';
 
 /** As many as the leader takes. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
-/** Further loops go to the leader as they are, which counts them for the share of their caller. */
+/** Further loops go to the leader as they are, which counts them for the quota of their caller. */
 const MAX_FOLLOWER_COUNT = 100_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
 const MAX_READ_LENGTH = 256 * 1024;

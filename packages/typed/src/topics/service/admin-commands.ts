@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of an operator: rights, the removal of a caller (ADR 254), and the loss of messages (ADR 262). */
 
-import { EVERY_CALLER, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
+import { EVERY_CALLER, RESOURCES, TOPIC_RIGHTS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Grants } from '../store/grants.ts';
 import { rootOf, type Topic } from '../store/topic.ts';
@@ -27,7 +27,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         reject('INVALID_INPUT', `a grant needs at least one right: known=${TOPIC_RIGHTS}`);
       }
       if (earlier.length === 0) {
-        requireRoom('grants', { identity: undefined, used: grants.count, limit: POOLS.grants.limit });
+        requireRoom('grants', { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit });
       }
       const rights = TOPIC_RIGHTS.filter((right) => earlier.includes(right) || grant.rights.includes(right));
       return () => grants.set({ ...grant, rights });
@@ -64,16 +64,16 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         requireUnusedByOthers(topics, caller);
       }
       return () => {
-        const consumerCount = topics.holdings.consumerNames.amountOf(caller);
+        const consumerCount = topics.ownerUsage.consumerNames.amountOf(caller);
         const grantCount = takeRights(topics, caller);
         const removed = heir === null ? owned.slice(0, DELETED_TOPICS_PER_COMMAND) : owned;
         if (heir === null) {
-          deleteHoldings(topics, caller, removed, nowMs);
+          deleteOwned(topics, caller, removed, nowMs);
         } else {
           all.forEach((topic) => void topics.passOn(topic, caller, heir));
         }
         leaveRemainingTopics(call, caller, heir);
-        topics.holdings.forgetDeleted(({ owner }) => owner === caller);
+        topics.ownerUsage.forgetDeleted(({ owner }) => owner === caller);
         state.keys.delete({ owner: caller });
         state.callers.forget(caller);
         const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
@@ -153,7 +153,7 @@ function takeRights(topics: Topics, caller: string): number {
   return grants.length;
 }
 
-function deleteHoldings(topics: Topics, caller: string, owned: readonly Topic[], nowMs: number): void {
+function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], nowMs: number): void {
   for (const topic of topics.all.values()) {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
@@ -175,7 +175,7 @@ function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: s
   state.keys.passOnIds(caller, heir ?? '');
   for (const topic of topics.all.values()) {
     if (topic.kind === 'messages') {
-      topics.holdings.passOnPublished(topic, caller, heir);
+      topics.ownerUsage.passOnPublished(topic, caller, heir);
     }
     for (const consumer of topic.consumers.values()) {
       if (consumer.kind === 'shared') {

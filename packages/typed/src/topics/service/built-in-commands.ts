@@ -12,7 +12,7 @@ import {
   resultCodecOf,
 } from '@aeron/services/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
-import { requireRoom } from '../../machine/shares.ts';
+import { requireRoom } from '../../machine/caller-quotas.ts';
 import { ADMIN_COMMANDS } from './admin-commands.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';

@@ -154,11 +154,14 @@ const HANDLERS: QueryHandlers = {
     return pageOf(new Map(grants.all().map((grant) => [grantKeyOf(grant), grant])), page, (grant) => grant);
   },
 
-  'aeron.callers'({ topics: { holdings } }, page) {
-    const names = [holdings.topicNames, holdings.consumerNames, holdings.topicBytes, holdings.deadLetterBytes].flatMap(
-      (each) => [...each.identities],
-    );
-    return pageOf(new Map(names.map((name) => [name, name])), page, (name) => holdings.infoOf(name));
+  'aeron.callers'({ topics: { ownerUsage } }, page) {
+    const names = [
+      ownerUsage.topicNames,
+      ownerUsage.consumerNames,
+      ownerUsage.topicBytes,
+      ownerUsage.deadLetterBytes,
+    ].flatMap((each) => [...each.identities]);
+    return pageOf(new Map(names.map((name) => [name, name])), page, (name) => ownerUsage.infoOf(name));
   },
 };
 

@@ -3,7 +3,7 @@
 
 import type { Moment } from '@aeron/cluster/internal';
 import type { BUILT_IN_CALLS, BuiltInCommand, CallInput, CallResult, RulesInForce } from '@aeron/services/internal';
-import type { Usage } from '../../machine/shares.ts';
+import type { Usage } from '../../machine/caller-quotas.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
 import type { TopicState } from './topic-host.ts';
@@ -16,8 +16,8 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly topics: Topics;
   readonly rules: RulesInForce;
   readonly moment: Moment;
-  /** It takes only the pools that the row of the command names. @throws Rejection LIMIT_REACHED. */
-  readonly requireRoom: (pool: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
+  /** It takes only the resources that the row of the command names. @throws Rejection LIMIT_REACHED. */
+  readonly requireRoom: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
 }
 
 /**

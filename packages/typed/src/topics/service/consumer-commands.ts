@@ -6,13 +6,13 @@ import {
   type InstanceOrigin,
   type KnownStart,
   MAX_TAKE_COUNT,
-  POOLS,
+  RESOURCES,
   type RetryPolicy,
   rawIdOf,
   recordEndOf,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import type { Usage } from '../../machine/shares.ts';
+import type { Usage } from '../../machine/caller-quotas.ts';
 import { Deliveries, wellFormed } from '../store/deliveries.ts';
 import { Outline } from '../store/outline.ts';
 import {
@@ -109,7 +109,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
 
   'aeron.join'(call, { topic: topicName, consumer: name, from, instance: id, host, pid, ...given }) {
     const { topics, guard, sessionId } = call;
-    const { holdings } = topics;
+    const { ownerUsage } = topics;
     const topic = topics.get(topicName);
     if (topic.kind === 'deadLetters') {
       reject('INVALID_INPUT', `dead letters can be read, consumed or sent back, but not shared: topic=${topicName}`);
@@ -119,10 +119,10 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const info = existing ?? checkNewConsumer(call, topic, name, from);
     const known = existing?.deliveries.workers.instances.get(id);
     if (!topic.deadLetters.has(name)) {
-      call.requireRoom('topicNames', holdings.topicNames.usageOf(info.owner, POOLS.topicNames.limit));
+      call.requireRoom('topicNames', ownerUsage.topicNames.usageOf(info.owner, RESOURCES.topicNames.limit));
     }
     if (known === undefined) {
-      call.requireRoom('workers', holdings.workers.usageOf(info.owner, POOLS.workers.limit));
+      call.requireRoom('workers', ownerUsage.workers.usageOf(info.owner, RESOURCES.workers.limit));
     } else if (known.caller !== guard.caller) {
       reject('INVALID_INPUT', `the worker of another caller has this number: consumer=${name} instance=${id}`);
     }
@@ -138,7 +138,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
       };
       if (known === undefined) {
         workers.join({ id, caller: guard.caller, sessionId, ...originOf(host, pid) });
-        holdings.recountConsumer(consumer);
+        ownerUsage.recountConsumer(consumer);
       }
       new SharedWork(call, consumer).onMove();
     };
@@ -165,7 +165,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const publishes = outputs.map((output) => {
       guard.requireRight('aeron.publish', output);
       // Without ids, it needs no room for keys.
-      const requireRoom = call.requireRoom as (pool: string, usage: Usage) => void;
+      const requireRoom = call.requireRoom as (resource: string, usage: Usage) => void;
       const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom }, output);
       requireNoIds(output.records);
       return publish;
@@ -250,8 +250,8 @@ function checkNewConsumer(
     reject('UNKNOWN_CONSUMER', `the consumer is new, and needs a place to begin: topic=${topic.name} consumer=${name}`);
   }
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
-  requireRoom('consumerNames', topics.holdings.consumerNames.usageOf(owner, POOLS.consumerNames.limit));
-  requireRoom('topicConsumers', topic.consumerShares.usageOf(owner, POOLS.topicConsumers.limit));
+  requireRoom('consumerNames', topics.ownerUsage.consumerNames.usageOf(owner, RESOURCES.consumerNames.limit));
+  requireRoom('topicConsumers', topic.consumerQuotas.usageOf(owner, RESOURCES.topicConsumers.limit));
   return { name, owner, hasOtherUsers: false, evicted: [], offset: offsetOf(topic, from) };
 }
 

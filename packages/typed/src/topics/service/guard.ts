@@ -327,7 +327,7 @@ function nameOf(topic: Topic): TopicName {
   return { rootName: rootOf(topic).name, deadLettersOf: topic.kind === 'deadLetters' ? topic.consumerName : undefined };
 }
 
-/** A call about dead letters affects their consumer too, because they count for the share of its owner. */
+/** A call about dead letters affects their consumer too, because they count for the quota of its owner. */
 function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
   const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);
   return [

@@ -33,13 +33,13 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   for (const name of host.rules.publishes.keys()) {
     const topic = rootOf(topics.get(name));
     if (!topic.isOwnerMember) {
-      topics.holdings.removeTopic(topic);
+      topics.ownerUsage.removeTopic(topic);
       const access = Object.fromEntries(Object.keys(topic.settings.access).map((action) => [action, []]));
       const { maxAgeMs, maxBytes, keepUnread } = DEFAULT_SETTINGS;
       const retention = { maxAgeMs, maxBytes, keepUnread };
       const setBy = Object.fromEntries(Object.entries(topic.setBy).filter(([setting]) => !(setting in retention)));
       Object.assign(topic, { owner: '', isOwnerMember: true, setBy });
-      topics.holdings.addTopic(topic);
+      topics.ownerUsage.addTopic(topic);
       topics.configure(topic, { ...topic.settings, ...retention, access }, host.moment.nowMs);
       topics.onRightsChange();
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Joins the pure rules of a shared consumer with its topic: where its next messages come from, its dead letters, its
- * share of memory, and its timer. It runs on all members, and reads no file. See ADR 268 and ADR 262.
+ * quota of memory, and its timer. It runs on all members, and reads no file. See ADR 268 and ADR 262.
  */
 
 import { DISK_OK, type Moment } from '@aeron/cluster/internal';
@@ -25,7 +25,9 @@ import type { TopicDependencies } from './topic-host.ts';
 const MESSAGE_WORK = 16;
 const BLOCK_WORK = 4096;
 const WORK_LIMIT = 128 * BLOCK_WORK;
-/** Letters that fail again may exceed a full share by this factor, or one of them would keep all from being freed. */
+/**
+ * Letters that fail again may exceed a full fraction by this factor, or one of them would keep all from being freed.
+ */
 const SENT_BACK_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
@@ -70,12 +72,12 @@ export function isStored({ log }: Topic, offset: number): boolean {
 }
 
 /** The number of messages that the next notes should describe. */
-export function wantedCountOf({ holdings }: Topics, consumer: SharedConsumer): number {
+export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
   const { topic, outline, endOffset } = sourceOf(consumer);
   if (outline.nextOffset >= endOffset || outline.recordsLength >= AHEAD_LENGTH / 2) {
     return 0;
   }
-  const limit = holdings.outlineLimitOf(consumer);
+  const limit = ownerUsage.outlineLimitOf(consumer);
   return outline.count <= limit / 2 && isStored(topic, outline.nextOffset)
     ? Math.min(limit - outline.count, endOffset - outline.nextOffset)
     : 0;
@@ -95,11 +97,11 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
  */
 export function serveWorkers({ executor: { moment, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
-  const share = 1 / dueWork.size;
+  const fraction = 1 / dueWork.size;
   // Progress can let retention delete, which adds consumers again.
   for (const consumer of dueWork) {
     dueWork.delete(consumer);
-    new SharedWork({ state, moment, rules }, consumer, share).serve();
+    new SharedWork({ state, moment, rules }, consumer, fraction).serve();
   }
 }
 
@@ -119,11 +121,11 @@ export class SharedWork implements Supply {
   /** The blocks for one message of the topic, if all had the same length. */
   readonly #blockRatio: number;
 
-  /** @param workShare the part of one entry's work that this consumer gets. */
+  /** @param workFraction the part of one entry's work that this consumer gets. */
   constructor(
     { state, moment, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'moment' | 'rules'>,
     consumer: SharedConsumer,
-    workShare = 1,
+    workFraction = 1,
   ) {
     const { dead } = consumer;
     this.nowMs = moment.nowMs;
@@ -133,7 +135,7 @@ export class SharedWork implements Supply {
     this.#consumer = consumer;
     this.#moment = moment;
     this.#work = state.work;
-    this.#workEnd = state.work.total + Math.floor(workShare * WORK_LIMIT);
+    this.#workEnd = state.work.total + Math.floor(workFraction * WORK_LIMIT);
     this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
     this.#source = sourceOf(consumer);
     this.#blockRatio = blockRatioOf(dead.root);
@@ -141,7 +143,7 @@ export class SharedWork implements Supply {
 
   get #circumstances(): Circumstances {
     const consumer = this.#consumer;
-    return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.holdings.isScarce(consumer) };
+    return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.ownerUsage.isScarce(consumer) };
   }
 
   /** Applies the report of a worker. That needs no instance, because it may come from one that was thought lost. */
@@ -177,13 +179,13 @@ export class SharedWork implements Supply {
    */
   onNote({ outline: described, letters }: WorkNote): boolean {
     const consumer = this.#consumer;
-    const { holdings } = this.#topics;
+    const { ownerUsage } = this.#topics;
     const { topic, outline, endOffset } = this.#source;
     const fits = described?.topicId === topic.log.scalars.topicId && described.offset === outline.nextOffset;
     if (fits) {
-      const count = Math.min(holdings.outlineLimitOf(consumer) - outline.count, endOffset - outline.nextOffset);
+      const count = Math.min(ownerUsage.outlineLimitOf(consumer) - outline.count, endOffset - outline.nextOffset);
       outline.add(described.rows.subarray(0, OUTLINED_LENGTH * Math.max(0, count)));
-      holdings.recountConsumer(consumer);
+      ownerUsage.recountConsumer(consumer);
     }
     for (const part of letters) {
       this.#onLetterPart(part);
@@ -227,8 +229,8 @@ export class SharedWork implements Supply {
     this.#nextToBury();
     scalars.isReset &&= deliveries.table.count > 0;
     this.#skipMissing();
-    topics.holdings.recountConsumer(consumer);
-    if (workers.open.size > 0 && topics.holdings.mayLease(consumer) && !scalars.isReset) {
+    topics.ownerUsage.recountConsumer(consumer);
+    if (workers.open.size > 0 && topics.ownerUsage.mayLease(consumer) && !scalars.isReset) {
       this.#findUnseen();
       handOut(deliveries, this);
       this.#skipMissing();
@@ -241,9 +243,9 @@ export class SharedWork implements Supply {
       this.#onLettersDone();
     }
     deliveries.table.shrink();
-    topics.holdings.recountConsumer(consumer);
+    topics.ownerUsage.recountConsumer(consumer);
     const { outline, endOffset } = sourceOf(consumer);
-    consumer.isAtLimit = outline.offset < endOffset && topics.holdings.roomLengthOf(consumer) < ROW_LENGTH;
+    consumer.isAtLimit = outline.offset < endOffset && topics.ownerUsage.roomLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
     if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
       topics.notes.ask(subjectOf(consumer));
@@ -265,7 +267,7 @@ export class SharedWork implements Supply {
       consumer.offset = offset + 1;
     }
     if (--this.unseenCount === 0 && isSentBack) {
-      this.#topics.holdings.recountConsumer(consumer);
+      this.#topics.ownerUsage.recountConsumer(consumer);
       this.#findUnseen();
     }
     // An operator has given it up since it was described.
@@ -318,7 +320,7 @@ export class SharedWork implements Supply {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
     const { topic, outline } = this.#source;
-    const roomCount = Math.max(0, Math.floor(this.#topics.holdings.roomLengthOf(consumer) / ROW_LENGTH));
+    const roomCount = Math.max(0, Math.floor(this.#topics.ownerUsage.roomLengthOf(consumer) / ROW_LENGTH));
     this.unseenCount = outline.offset < topic.log.firstOffset ? 0 : Math.min(outline.count, roomCount);
   }
 
@@ -339,7 +341,7 @@ export class SharedWork implements Supply {
   /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
   #onLettersDone(): void {
     const dead = this.#dead;
-    const { used, limit } = this.#topics.holdings.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
+    const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
     dead.doneOffset = this.#consumer.deadOffset;
     const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
@@ -395,8 +397,8 @@ export class SharedWork implements Supply {
     // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskLength * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
-    const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, limit);
-    return this.#topics.scalars.diskLevel === DISK_OK && !isShareFull && (hasAllowance || !isTopicFull(dead));
+    const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);
+    return this.#topics.scalars.diskLevel === DISK_OK && !isQuotaFull && (hasAllowance || !isTopicFull(dead));
   }
 
   #wakeAt(dueMs: number): void {

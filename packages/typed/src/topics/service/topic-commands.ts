@@ -9,7 +9,7 @@ import {
   EVENTS_TOPIC,
   encode,
   OWN_HEADER_PREFIX,
-  POOLS,
+  RESOURCES,
   type RulesInForce,
   rawIdOf,
   recordEndOf,
@@ -17,7 +17,7 @@ import {
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
-import { requireRoom } from '../../machine/shares.ts';
+import { requireRoom } from '../../machine/caller-quotas.ts';
 import { isBeyondSize, isTopicFull } from '../store/retention.ts';
 import { DEFAULT_SETTINGS, type Publisher, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
@@ -46,7 +46,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
     }
     const { caller: owner, isMember: isOwnerMember } = guard;
     const settings = merged(DEFAULT_SETTINGS, given);
-    call.requireRoom('topicNames', topics.holdings.topicNames.usageOf(owner, POOLS.topicNames.limit));
+    call.requireRoom('topicNames', topics.ownerUsage.topicNames.usageOf(owner, RESOURCES.topicNames.limit));
     return () => {
       const topic = topics.create({ kind: 'messages', name, owner, isOwnerMember, settings }, moment);
       topic.setBy = withOrigin({}, given, 'program');
@@ -96,7 +96,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
   },
 };
 
-/** @throws Rejection LIMIT_REACHED if the topic or the share of the publisher is full. */
+/** @throws Rejection LIMIT_REACHED if the topic or the quota of the publisher is full. */
 export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher, rules: RulesInForce): void {
   if (isTopicFull(topic)) {
     const advice = 'Start the consumer that is behind, drop it, or raise maxBytes';
@@ -105,7 +105,7 @@ export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher
   }
   // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
   if (!isBeyondSize(topic)) {
-    requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
+    requireRoom('topicDiskLength', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
 }
 

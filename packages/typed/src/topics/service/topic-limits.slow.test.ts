@@ -11,8 +11,8 @@ import {
 } from '@aeron/services/wire/built-in-calls';
 import { decode, encode } from '@aeron/services/wire/encoding';
 import { decodeAnswer, SET_LIMIT } from '@aeron/services/wire/envelope';
-import { POOL_NAMES } from '@aeron/services/wire/pools';
 import { encodeRecord } from '@aeron/services/wire/records';
+import { RESOURCE_NAMES } from '@aeron/services/wire/resources';
 import * as v from 'valibot';
 import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
 import { TestWorker } from '../../service/fixtures/test-worker.ts';
@@ -150,10 +150,10 @@ it('ids count for their publisher, end with their window, and go with the topic'
     expect(range(50).map(() => publish(eve, topic))).toContain('LIMIT_REACHED');
   }
   ann.codeOf('aeron.create', { topic: 'own', settings: {} });
-  expect([publish(ann, 'own'), state.keys.shares.usage(MIB).used < 1.1 * MIB]).toEqual([null, true]);
+  expect([publish(ann, 'own'), state.keys.quotas.usage(MIB).used < 1.1 * MIB]).toEqual([null, true]);
   cluster.time += 121_000;
   eve.codeOf('aeron.delete', { topic: 'a' });
-  expect(state.keys.shares.usage(MIB).used).toBe(0);
+  expect(state.keys.quotas.usage(MIB).used).toBe(0);
 });
 
 it('a list begins only a few commands that look at all topics, but every publish, and none out of order', () => {
@@ -246,7 +246,7 @@ it('a standby refuses a query with a stray field', () => {
 });
 
 describe('the bytes of topics', () => {
-  it('have a share for each publisher, which a deletion frees, and which an operator can raise', () => {
+  it('have a quota for each publisher, which a deletion frees, and which an operator can raise', () => {
     const { callerOf, send, requests } = start();
     const [eve, ann] = [callerOf('eve'), callerOf('ann')];
     ['a', 'b'].forEach((topic) => void eve.codeOf('aeron.create', { topic, settings: {} }));
@@ -266,7 +266,7 @@ describe('the bytes of topics', () => {
     names.forEach((topic) => void ann.codeOf('aeron.create', { topic, settings: { maxBytes: 5 * MIB } }));
     expect([eve.fill('a'), eve.fill('b') < 40, eve.fill('c'), ann.fill('a')]).toEqual([200, true, 0, 200]);
     const sumOf = (lengths: number[]) => lengths.reduce((sum, length) => sum + length);
-    const counted = ['eve', 'ann'].map((name) => state.topics.holdings.topicBytes.amountOf(name));
+    const counted = ['eve', 'ann'].map((name) => state.topics.ownerUsage.topicBytes.amountOf(name));
     expect(sumOf(counted)).toBe(sumOf(names.map((name) => state.topics.get(name).log.diskLength)));
     expect(eve.fill('c')).toBeGreaterThan(15);
   });
@@ -308,9 +308,9 @@ it('the ids of another publisher leave the owner room, and each gets its own bac
     () => requests.rules,
   );
   range(5).forEach((step) => void loaded.keys.expire(cluster.time + 61_000 + step, requests.rules.limits));
-  expect(['eve', 'ann'].map((name) => loaded.keys.shares.amountOf(name))).toEqual([
+  expect(['eve', 'ann'].map((name) => loaded.keys.quotas.amountOf(name))).toEqual([
     QUEUE_LENGTH,
-    state.keys.shares.amountOf('ann'),
+    state.keys.quotas.amountOf('ann'),
   ]);
 });
 
@@ -329,7 +329,7 @@ describe('dead letters', () => {
     return { ...stage, eve, ann, bury, letterCountOf };
   }
 
-  it('of all consumers of one caller have one share, also when a lost worker makes them', () => {
+  it('of all consumers of one caller have one quota, also when a lost worker makes them', () => {
     const { eve, ann, bury, advance, letterCountOf } = withMessages();
     expect([bury(eve, 'a'), bury(eve, 'b'), bury(eve, 'c')]).toEqual([10, 4, 0]);
     eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'hung' });
@@ -356,7 +356,7 @@ describe('dead letters', () => {
     expect(bury(eve, 'c')).toBe(10);
   });
 
-  it('that were sent back make room for new ones, also if one fails again at a full share', () => {
+  it('that were sent back make room for new ones, also if one fails again at a full quota', () => {
     const { eve, bury, advance } = withMessages();
     bury(eve, 'c');
     bury(eve, 'rest');
@@ -406,7 +406,7 @@ it('the messages that the workers of one caller hold leave room for those of ano
   expect([answers.length, eve.codeOf('aeron.delete', { topic: 't' }), answers.length]).toEqual([0, null, 1]);
 });
 
-it('the workers of one caller have a share, and end with their session or their last message', () => {
+it('the workers of one caller have a quota, and end with their session or their last message', () => {
   const { callerOf, requests, sessionOf } = start();
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   const join = (caller: typeof eve, consumer: string, instance: number) =>
@@ -516,7 +516,7 @@ describe('the timer', () => {
 describe('removing a caller', () => {
   const REMOVE = { caller: 'eve', heir: null, isForced: false };
 
-  function withHoldings() {
+  function withUsage() {
     const stage = start(server);
     const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
     member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', rights: ['create'] });
@@ -534,7 +534,7 @@ describe('removing a caller', () => {
   }
 
   it('leaves nothing of it, in steps, and keeps what others have', () => {
-    const { member, send, state, files, mentionsEve, requests } = withHoldings();
+    const { member, send, state, files, mentionsEve, requests } = withUsage();
     const remove = () => send('member', member.command('aeron.removeCaller', REMOVE))[2];
     expect([remove(), mentionsEve(), remove(), mentionsEve()]).toEqual([
       { topicCount: 200, consumerCount: 2, grantCount: 1, hasMore: true },
@@ -547,7 +547,7 @@ describe('removing a caller', () => {
   });
 
   it('deletes the messages of other callers only by force', () => {
-    const { member, ann, state } = withHoldings();
+    const { member, ann, state } = withUsage();
     ann.codeOf('aeron.publish', { topic: 'e249', records: recordOf(1) });
     expect([member.codeOf('aeron.removeCaller', REMOVE), state.topics.all.has('e0')]).toEqual(['INVALID_INPUT', true]);
     expect(member.codeOf('aeron.removeCaller', { ...REMOVE, isForced: true })).toBeNull();
@@ -558,12 +558,12 @@ describe('removing a caller', () => {
     ['a grant lets another read', 'aeron.grant', { caller: 'ann', topics: 'e9*', rights: ['read'] }],
     ['has the consumer of another', 'aeron.join', { ...OF, ...JOIN, topic: 'e9' }],
   ])('keeps a topic that %s', (_, call, input) => {
-    const { member } = withHoldings();
+    const { member } = withUsage();
     expect([member.codeOf(call, input), member.codeOf('aeron.removeCaller', REMOVE)]).toEqual([null, 'INVALID_INPUT']);
   });
 
   it('keeps a consumer that another caller runs too', () => {
-    const { member } = withHoldings();
+    const { member } = withUsage();
     member.take();
     expect(member.codeOf('aeron.removeCaller', REMOVE)).toBe('INVALID_INPUT');
   });
@@ -586,13 +586,13 @@ describe('removing a caller', () => {
     expect(callerOf('').codeOf('aeron.removeCaller', { ...REMOVE, caller: 'member' })).toBe('INVALID_INPUT');
   });
 
-  it('with an heir deletes nothing, and moves each share', () => {
-    const { member, ann, state, mentionsEve } = withHoldings();
+  it('with an heir deletes nothing, and moves each quota', () => {
+    const { member, ann, state, mentionsEve } = withUsage();
     const heldBy = (name: string) => ({
-      ...state.topics.holdings.infoOf(name),
+      ...state.topics.ownerUsage.infoOf(name),
       name: '',
-      heldBytes: state.topics.holdings.heldMemory.amountOf(name) > 0, // its leases end
-      ids: state.keys.shares.amountOf(name),
+      heldBytes: state.topics.ownerUsage.heldMemory.amountOf(name) > 0, // its leases end
+      ids: state.keys.quotas.amountOf(name),
     });
     const before = [heldBy('eve'), heldBy('ann')];
     member.codeOf('aeron.removeCaller', { ...REMOVE, heir: 'ann' });
@@ -601,7 +601,7 @@ describe('removing a caller', () => {
   });
 });
 
-it('a command makes only those pools grow that its row names', () => {
+it('a command makes only those resources grow that its row names', () => {
   const { callerOf, requests, state } = start();
   const { codeOf, take } = callerOf('member');
   const named = { ...OF, consumer: 'single' };
@@ -652,8 +652,8 @@ it('a command makes only those pools grow that its row names', () => {
     preparations[name]?.();
     const before = requests.usage();
     const code = codeOf(name, inputs[name]());
-    const grown = POOL_NAMES.filter(
-      (pool) => pool !== 'answerMemoryLength' && requests.usage()[pool].used > before[pool].used,
+    const grown = RESOURCE_NAMES.filter(
+      (resource) => resource !== 'answerMemoryLength' && requests.usage()[resource].used > before[resource].used,
     );
     expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
   }

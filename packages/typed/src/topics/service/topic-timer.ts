@@ -2,7 +2,7 @@
 /** The periodic work of topics: retention by age, and the leases and waits of shared consumers. */
 
 import { deadlineOf } from '@aeron/cluster/internal';
-import { inTurns } from '../../machine/shares.ts';
+import { inTurns } from '../../machine/caller-quotas.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { SharedWork } from './shared-work.ts';
@@ -25,7 +25,7 @@ export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDepen
   const due = jobs.filter((job) => dueOf(job) <= moment.nowMs).sort((a, b) => dueOf(a) - dueOf(b));
   const served = inTurns(due, JOBS_PER_ENTRY);
   topics.scalars.topicTimerMs = null;
-  topics.holdings.forgetDeleted(({ untilMs }) => untilMs <= moment.nowMs);
+  topics.ownerUsage.forgetDeleted(({ untilMs }) => untilMs <= moment.nowMs);
   for (const job of served) {
     if (job.kind === 'shared') {
       new SharedWork({ state, moment, rules }, job, 1 / served.length).expire();
@@ -33,7 +33,7 @@ export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDepen
       topics.expire(job, moment.nowMs);
     }
   }
-  for (const { dueMs } of [...jobs, topics.holdings]) {
+  for (const { dueMs } of [...jobs, topics.ownerUsage]) {
     topics.wakeAt(dueMs);
   }
 }

@@ -1,44 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member shows of its topics: how full their pools are, and which topics and consumers get metrics. */
-import { EVENTS_TOPIC, POOLS, type Pool, type RulesInForce } from '@aeron/services/internal';
-import { fullestOf, inTurns, type Usage } from '../../machine/shares.ts';
+/** What a member shows of its topics: how full their resources are, and which topics and consumers get metrics. */
+import { EVENTS_TOPIC, RESOURCES, type Resource, type RulesInForce } from '@aeron/services/internal';
+import { fullestOf, inTurns, type Usage } from '../../machine/caller-quotas.ts';
 import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
 
 /** Each sample takes a counter of the media driver. */
-const SHOWN_COUNT = POOLS.consumerMetrics.limit;
+const SHOWN_COUNT = RESOURCES.consumerMetrics.limit;
 /** A consumer with a smaller lag is keeping up, so nobody misses its metrics. */
 const NOTABLE_LAG_COUNT = 1000;
 
-/** For each pool, the usage of the owner or the topic that has least room. */
+/** For each resource, the usage of the owner or the topic that has least room. */
 export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
-  const { holdings, grants } = topics;
+  const { ownerUsage, grants } = topics;
   const { limits, anonymousDiskLength } = rules;
   const all = [...topics.all.values()];
-  const named = holdings.topicBytes.usage(limits.topicDiskLength);
+  const named = ownerUsage.topicBytes.usage(limits.topicDiskLength);
   const anonymous =
-    anonymousDiskLength < Number.MAX_SAFE_INTEGER ? [holdings.anonymousBytes.usage(anonymousDiskLength)] : [];
+    anonymousDiskLength < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskLength)] : [];
   const crowded = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
   const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
   return {
-    keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
+    keyMemoryLength: keys.quotas.usage(limits.keyMemoryLength),
     eventDiskLength: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskLength),
     topicDiskLength: fullestOf(named, anonymous),
-    deadLetterDiskLength: holdings.deadLetterBytes.usage(limits.deadLetterDiskLength),
-    heldMemoryLength: holdings.heldMemory.usage(holdings.heldLimit),
-    workers: holdings.workers.usage(POOLS.workers.limit),
-    topicNames: holdings.topicNames.usage(POOLS.topicNames.limit),
-    consumerNames: holdings.consumerNames.usage(POOLS.consumerNames.limit),
-    topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), details: `topic=${crowded.name}` },
-    grants: { identity: undefined, used: grants.count, limit: POOLS.grants.limit },
+    deadLetterDiskLength: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskLength),
+    heldMemoryLength: ownerUsage.heldMemory.usage(ownerUsage.heldLimit),
+    workers: ownerUsage.workers.usage(RESOURCES.workers.limit),
+    topicNames: ownerUsage.topicNames.usage(RESOURCES.topicNames.limit),
+    consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),
+    topicConsumers: {
+      ...crowded.consumerQuotas.usage(RESOURCES.topicConsumers.limit),
+      details: `topic=${crowded.name}`,
+    },
+    grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
     // The owner that has most of them gets the last turn.
     consumerMetrics: {
       identity: inTurns(notable, notable.length).at(-1)?.owner,
       used: notable.length,
       limit: SHOWN_COUNT,
     },
-  } satisfies Partial<Record<Pool, Usage>>;
+  } satisfies Partial<Record<Resource, Usage>>;
 }
 
 /** The largest topics of each owner. */
@@ -73,6 +76,11 @@ function eventUsage({ log, consumers }: Topic, limit: number): Usage {
   if (slowest === undefined || log.isEmpty) {
     return { identity: undefined, used: 0, limit };
   }
-  const share = Math.min(1, (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset));
-  return { identity: slowest.owner, used: Math.round(share * log.length), limit, details: `consumer=${slowest.name}` };
+  const fraction = Math.min(1, (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset));
+  return {
+    identity: slowest.owner,
+    used: Math.round(fraction * log.length),
+    limit,
+    details: `consumer=${slowest.name}`,
+  };
 }

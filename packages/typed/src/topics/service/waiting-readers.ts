@@ -9,14 +9,14 @@ import {
   type CallInput,
   type Outcome,
   type Place,
-  POOLS,
   READ_RESULT,
+  RESOURCES,
   type Received,
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
+import { CallerQuotas, requireRoom } from '../../machine/caller-quotas.ts';
 import { identityOf } from '../../machine/identity.ts';
-import { requireRoom, Shares } from '../../machine/shares.ts';
 import { activeConsumerOf, consumerOf, rejectKind, rootOf, sharedConsumerOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
@@ -113,7 +113,7 @@ export function attemptQuery(
 }
 
 export class WaitingReaders {
-  readonly shares = new Shares();
+  readonly quotas = new CallerQuotas();
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
   readonly #waiting = new Map<Topic, Map<string, Group>>();
@@ -134,10 +134,10 @@ export class WaitingReaders {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
     if (reader === undefined) {
-      requireRoom('readers', this.shares.usageOf(identityOf(session), POOLS.readers.limit));
+      requireRoom('readers', this.quotas.usageOf(identityOf(session), RESOURCES.readers.limit));
       reader = { id, session, topic, wait: begin(), requestIds: [], servedLength: 0, isWoken: false };
       this.#bySession.set(session.id, readers.set(id, reader));
-      this.shares.add(identityOf(session), 1);
+      this.quotas.add(identityOf(session), 1);
     }
     if (!reader.requestIds.includes(requestId)) {
       if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
@@ -182,14 +182,14 @@ export class WaitingReaders {
   /** Call it at the end of each entry. */
   serveWaiting(): void {
     const { cluster, replies, state } = this.#dependencies;
-    const { changed, holdings } = state.topics;
-    if (holdings.hasFreedMemory) {
-      holdings.hasFreedMemory = false;
+    const { changed, ownerUsage } = state.topics;
+    if (ownerUsage.hasFreedMemory) {
+      ownerUsage.hasFreedMemory = false;
       this.#lookAtAll();
     }
     if (changed.size > 0 && this.#waiting.size > 0) {
       cluster.asQuery(() => {
-        const sent = new Shares();
+        const sent = new CallerQuotas();
         for (const topic of changed) {
           this.#serveTopic(topic, sent);
         }
@@ -223,7 +223,7 @@ export class WaitingReaders {
   }
 
   /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
-  #serveTopic(topic: Topic, sent: Shares): void {
+  #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.moment;
     const isDeleted = topics.all.get(topic.name) !== topic;
@@ -245,7 +245,7 @@ export class WaitingReaders {
     }
   }
 
-  #serveGroup({ readers }: Group, sent: Shares): void {
+  #serveGroup({ readers }: Group, sent: CallerQuotas): void {
     for (const reader of readers) {
       const { session, wait, servedLength } = reader;
       const identity = identityOf(session);
@@ -332,7 +332,7 @@ export class WaitingReaders {
       this.#dependencies.replies.answer(session, id, outcome);
     }
     this.#stopWaiting(reader);
-    this.shares.add(identityOf(session), -1);
+    this.quotas.add(identityOf(session), -1);
     if (readers?.delete(reader.id) && readers.size === 0) {
       this.#bySession.delete(session.id);
     }

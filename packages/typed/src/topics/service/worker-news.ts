@@ -71,7 +71,7 @@ export function newsOf(
 
 /** Whether a take would renew a credit, tell the worker something, or hand out what the last entry had no work for. */
 function owesTake(
-  { holdings }: Topics,
+  { ownerUsage }: Topics,
   consumer: SharedConsumer,
   instance: Instance,
   { knowsLimit }: WorkerWait,
@@ -81,12 +81,12 @@ function owesTake(
   if (instance.takenMs === null || deliveries.scalars.untold !== null || (consumer.isAtLimit && !knowsLimit)) {
     return true;
   }
-  if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !holdings.mayLease(consumer)) {
+  if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
     return false;
   }
   const { topic, outline } = sourceOf(consumer);
   const hasUnseen = outline.count > 0 && outline.offset >= topic.log.firstOffset;
-  return hasDue(deliveries, instance, nowMs) || (hasUnseen && holdings.roomLengthOf(consumer) >= ROW_LENGTH);
+  return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.roomLengthOf(consumer) >= ROW_LENGTH);
 }
 
 /** Whether the worker has room, but the next message is deleted, or no note about it is on its way. */

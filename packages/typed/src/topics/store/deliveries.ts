@@ -71,7 +71,7 @@ const SHORT_ERROR_LENGTH = 200;
 export interface Circumstances {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
-  /** Whether the owner's share of memory is used up. */
+  /** Whether the owner's quota of memory is used up. */
   readonly isScarce: boolean;
 }
 

@@ -3,7 +3,7 @@
 import { inheritedAgeOf, neededOffsetOf, settingsInForce, type Topic } from './topic.ts';
 import type { Cut } from './topic-log.ts';
 
-/** Each deletion by age is an entry of the log, so it waits until this share of the age has passed as well. */
+/** Each deletion by age is an entry of the log, so it waits until this fraction of the age has passed as well. */
 const AGE_SLACK = 1 / 16;
 
 /** The topic's own limits delete nothing from this offset on. */

@@ -71,7 +71,7 @@ describe('the log of a topic', () => {
     const step = fc.record({
       lengths: fc.array(fc.constantFrom(1, 100, 30_000), { minLength: 1, maxLength: 4 }),
       delayMs: fc.nat(2),
-      deletedShare: fc.oneof({ arbitrary: fc.constant(0), weight: 15 }, fc.constantFrom(0.3, 1)),
+      deletedFraction: fc.oneof({ arbitrary: fc.constant(0), weight: 15 }, fc.constantFrom(0.3, 1)),
     });
     const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
       const files = new Map<string, Buffer>();
@@ -80,14 +80,14 @@ describe('the log of a topic', () => {
       const cache = new BlockCache();
       const reader = () => readerOf(log, files, cache);
       let [nowMs, firstOffset] = [0, 0];
-      for (const [index, { lengths, delayMs, deletedShare }] of steps.entries()) {
+      for (const [index, { lengths, delayMs, deletedFraction }] of steps.entries()) {
         const batchOffset = model.length;
         nowMs += delayMs;
         const records = lengths.map((length, at) => recordOf(Buffer.alloc(length, batchOffset + at)));
         log.append(Buffer.concat(records), lengths.length, { nowMs, logPosition: index }, LIMITS);
         model.push(...lengths.map((length) => ({ timeMs: nowMs, length })));
         expect(reader().requireBatchAt(batchOffset).nextOffset).toBe(model.length);
-        const cut = Math.floor(deletedShare * model.length);
+        const cut = Math.floor(deletedFraction * model.length);
         const place = reader().placeAt(Math.max(firstOffset, cut));
         log.deleteBefore(cut);
         log.cut(reader().cutBefore(nowMs + 1, cut) ?? log.scalars);

@@ -5,13 +5,13 @@
 
 import { AeronError, type StoredNames, storedForm } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
+import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
-import { Shares } from '../../machine/shares.ts';
 import { Deliveries, type StoredDeliveries } from './deliveries.ts';
-import type { DeletedLetters } from './holdings.ts';
 import type { StoredRow } from './message-table.ts';
 import type { NoteSubject } from './note-queue.ts';
 import { Outline } from './outline.ts';
+import type { DeletedLetters } from './owner-usage.ts';
 import { type Consumer, deadLettersOf, rootOf, sharedConsumerOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
@@ -167,7 +167,7 @@ const NOTE = storedForm<Omit<NoteSubject, 'owner'>>({ topic: 'topic', consumer: 
 const DELETED = storedForm<Omit<DeletedLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
 /** A topic comes before its dead letters, because it is older. */
-export function topicSections({ all, grants, holdings, notes }: Topics): Section[] {
+export function topicSections({ all, grants, ownerUsage, notes }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
     Array.from(consumers.values(), (each) => [name, CONSUMER.encode(consumerRowOf(each))] as const);
@@ -177,7 +177,7 @@ export function topicSections({ all, grants, holdings, notes }: Topics): Section
     [['messages'], messageRowsOf(topics)],
     [['grants'], grants.all().map((grant) => [grant.caller, GRANT.encode(grant)])],
     [['notes'], notes.all().map((note) => [note.owner, NOTE.encode(note)])],
-    [['deletedLetters'], Array.from(holdings.deletedLetters.values(), (each) => [each.owner, DELETED.encode(each)])],
+    [['deletedLetters'], Array.from(ownerUsage.deletedLetters.values(), (each) => [each.owner, DELETED.encode(each)])],
   ];
 }
 
@@ -195,7 +195,7 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
     case 'notes':
       return (owner, row) => void topics.notes.add({ owner, ...NOTE.decode(row) });
     case 'deletedLetters':
-      return (owner, row) => topics.holdings.addDeleted({ owner, ...DELETED.decode(row) });
+      return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED.decode(row) });
     default:
       return undefined;
   }
@@ -215,7 +215,7 @@ function topicRowOf(topic: Topic) {
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
   // The copy detaches the index from the piece of the snapshot.
   const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
-  const common = { name, log, consumers: new Map(), consumerShares: new Shares() };
+  const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   topics.add(
     row.kind === 'deadLetters'
       ? { ...row, ...common, root: rootOf(loaded(topics, row.root)) }
@@ -291,7 +291,7 @@ function loadMessages(topics: Topics, topic: Topic, { consumer: name, rows }: Me
   for (const row of rows) {
     consumer.deliveries.table.load(row);
   }
-  topics.holdings.recountConsumer(consumer);
+  topics.ownerUsage.recountConsumer(consumer);
 }
 
 function loaded(topics: Topics, name: string): Topic {

@@ -10,7 +10,7 @@ import type {
   TopicSettings,
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import type { Shares } from '../../machine/shares.ts';
+import type { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { Outline } from './outline.ts';
 import type { TopicLog } from './topic-log.ts';
@@ -90,7 +90,7 @@ interface TopicBase {
   readonly log: TopicLog;
   readonly consumers: Map<string, Consumer>;
   /** How many of its consumers each caller owns. */
-  readonly consumerShares: Shares;
+  readonly consumerQuotas: CallerQuotas;
 }
 
 /** Null stands for the callers of a cluster without keys or principals, and for callers that were removed. */

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All topics of a service. Each change goes through here, so that shares, timers and waiting readers follow it. */
+/** All topics of a service. Each change goes through here, so that quotas, timers and waiting readers follow it. */
 import { hash as digest } from 'node:crypto';
 import type { Moment } from '@aeron/cluster/internal';
 import { assert, mix, mixText } from '@aeron/core/internal';
 import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
+import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
-import { Shares } from '../../machine/shares.ts';
 import { Grants } from './grants.ts';
-import { Holdings } from './holdings.ts';
 import { NoteQueue } from './note-queue.ts';
 import { OUTLINED_LENGTH, outlineRowsOf } from './outline.ts';
+import { OwnerUsage } from './owner-usage.ts';
 import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
 import {
   type Consumer,
@@ -28,7 +28,7 @@ import { BlockCache, type ReadFiles, TopicReader } from './topic-reader.ts';
 /** The `maxBytes` of the dead letters of a topic that has none. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
 /**
- * Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic.
+ * Only whole segments are freed, and the quota for dead letters is small. So they get the segments of a small topic.
  */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
@@ -54,7 +54,7 @@ export class Topics {
   readonly all = new Map<string, Topic>();
   readonly grants = new Grants();
   readonly notes = new NoteQueue();
-  readonly holdings: Holdings;
+  readonly ownerUsage: OwnerUsage;
   readonly scalars: TopicScalars;
   /** The topics that the present entry has changed. */
   readonly changed = new Set<Topic>();
@@ -72,7 +72,7 @@ export class Topics {
     this.#files = files;
     this.#keys = keys;
     this.scalars = scalars;
-    this.holdings = new Holdings(scalars);
+    this.ownerUsage = new OwnerUsage(scalars);
   }
 
   /** For the hash tables of keys. No client can learn it. */
@@ -113,7 +113,7 @@ export class Topics {
   add<Kind extends Topic>(topic: Kind): Kind {
     assert(!this.all.has(topic.name), `a topic is added twice: topic=${topic.name}`);
     this.all.set(topic.name, topic);
-    this.holdings.addTopic(topic);
+    this.ownerUsage.addTopic(topic);
     if (topic.kind === 'deadLetters') {
       topic.root.deadLetters.set(topic.consumerName, topic);
     }
@@ -151,7 +151,7 @@ export class Topics {
     }
     this.deleteBefore(topic, topic.log.nextOffset, nowMs);
     this.#keys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
-    this.holdings.removeTopic(topic);
+    this.ownerUsage.removeTopic(topic);
     this.all.delete(topic.name);
   }
 
@@ -160,10 +160,10 @@ export class Topics {
     for (const consumer of topic.consumers.values()) {
       // A consumer that keeps up needs no note.
       if (consumer.kind === 'shared' && consumer.outline.nextOffset === topic.log.nextOffset) {
-        const room = Math.max(0, this.holdings.outlineLimitOf(consumer) - consumer.outline.count);
+        const room = Math.max(0, this.ownerUsage.outlineLimitOf(consumer) - consumer.outline.count);
         rows ??= outlineRowsOf(records, count, moment.nowMs);
         consumer.outline.add(rows.subarray(0, OUTLINED_LENGTH * room));
-        this.holdings.recountConsumer(consumer);
+        this.ownerUsage.recountConsumer(consumer);
         if (consumer.deliveries.workers.open.size > 0) {
           this.dueWork.add(consumer);
         }
@@ -171,7 +171,7 @@ export class Topics {
     }
     const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
     this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
-    this.holdings.onAppend(topic, publisher);
+    this.ownerUsage.onAppend(topic, publisher);
     this.#afterChange(topic, moment.nowMs);
   }
 
@@ -209,7 +209,7 @@ export class Topics {
   addConsumer<Kind extends Consumer>(topic: Topic, consumer: Kind): Kind {
     assert(!topic.consumers.has(consumer.name), `a consumer is added twice: consumer=${consumer.name}`);
     topic.consumers.set(consumer.name, consumer);
-    this.holdings.addConsumer(topic, consumer);
+    this.ownerUsage.addConsumer(topic, consumer);
     return consumer;
   }
 
@@ -222,18 +222,18 @@ export class Topics {
   passOn(topic: Topic, caller: string, heir: string): void {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
-        this.holdings.removeConsumer(topic, consumer);
+        this.ownerUsage.removeConsumer(topic, consumer);
         consumer.owner = heir;
-        this.holdings.addConsumer(topic, consumer);
+        this.ownerUsage.addConsumer(topic, consumer);
       }
     }
     if (topic.owner === caller) {
-      this.holdings.removeTopic(topic);
+      this.ownerUsage.removeTopic(topic);
       topic.owner = heir;
       if (topic.kind === 'messages') {
         topic.isOwnerMember = false;
       }
-      this.holdings.addTopic(topic);
+      this.ownerUsage.addTopic(topic);
     }
   }
 
@@ -262,7 +262,7 @@ export class Topics {
           this.changed.add(topic);
         } else if (consumer.kind === 'shared' && consumer.deliveries.workers.instances.size > 0) {
           consumer.deliveries.workers.onSessionClose(sessionId);
-          this.holdings.recountConsumer(consumer);
+          this.ownerUsage.recountConsumer(consumer);
         }
       }
     }
@@ -272,7 +272,7 @@ export class Topics {
     const topicId = ++this.scalars.lastTopicId;
     const text = `${this.scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
     const log = this.openLog(TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16)));
-    return { setBy: {}, dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerShares: new Shares() };
+    return { setBy: {}, dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   }
 
   #removeConsumer(topic: Topic, consumer: Consumer): void {
@@ -280,7 +280,7 @@ export class Topics {
     if (consumer.kind === 'shared') {
       this.dueWork.delete(consumer);
     }
-    this.holdings.removeConsumer(topic, consumer);
+    this.ownerUsage.removeConsumer(topic, consumer);
   }
 
   /** @param firstOffset that of the topic before the change. */
@@ -293,7 +293,7 @@ export class Topics {
         }
       }
     }
-    this.holdings.onDeletion(topic, nowMs);
+    this.ownerUsage.onDeletion(topic, nowMs);
     this.changed.add(topic);
     const dueMs = nextExpiryOf(topic, nowMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
@@ -301,7 +301,7 @@ export class Topics {
       this.wakeAt(dueMs);
     }
     if (topic.kind === 'deadLetters') {
-      this.wakeAt(this.holdings.dueMs);
+      this.wakeAt(this.ownerUsage.dueMs);
     }
   }
 }

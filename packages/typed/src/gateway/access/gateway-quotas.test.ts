@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { OpenRate, Shares } from './shares.ts';
+import { GatewayQuotas, OpenRate } from './gateway-quotas.ts';
 import { networkOf } from './sockets.ts';
 
 it('each caller leaves room for the next', () => {
-  const shares = new Shares('limit', 16);
-  shares.add('a', 12);
-  expect(() => shares.add('a', 1)).toThrow('caller=a held=12 limit=16');
-  shares.add('b', 3);
-  expect(() => shares.add('b', 1)).toThrow('LIMIT_REACHED');
-  shares.add('a', -12);
-  shares.add('b', 9);
+  const quotas = new GatewayQuotas('limit', 16);
+  quotas.add('a', 12);
+  expect(() => quotas.add('a', 1)).toThrow('caller=a held=12 limit=16');
+  quotas.add('b', 3);
+  expect(() => quotas.add('b', 1)).toThrow('LIMIT_REACHED');
+  quotas.add('a', -12);
+  quotas.add('b', 9);
 });
 
 it('a caller opens a burst of sessions, and then only some in each second', () => {

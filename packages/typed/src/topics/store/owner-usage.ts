@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each owner holds of the pools that topics use. See ADR 254. */
+/** How much each owner uses of the resources of topics. See ADR 254. */
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';
 import { type CallerInfo, type LimitInfo, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
-import { Shares, type Usage } from '../../machine/shares.ts';
+import { CallerQuotas, type Usage } from '../../machine/caller-quotas.ts';
 import { ROW_LENGTH } from './message-table.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
-/** Each shared consumer may use this much of the heap, however full the share of its owner is. */
+/** Each shared consumer may use this much of the heap, however full the quota of its owner is. */
 const SURE_MEMORY_LENGTH = 8 * 1024;
 const HELD_MEMORY_LENGTH = 80 * 1024 ** 2;
 /** A consumer that uses more than this part of the limit leaves that part to the other consumers of its owner. */
-const SPARED_SHARE = 1 / 16;
-/** Messages that have been taken in can still get leases when the share is exceeded by this factor. */
+const SPARED_FRACTION = 1 / 16;
+/** Messages that have been taken in can still get leases when the quota is exceeded by this factor. */
 const LEASE_ALLOWANCE = 1.25;
 /** The messages in an outline. Several leases fit a long one, so the next note comes before the workers need it. */
 const LONG_OUTLINE_COUNT = 16_384;
@@ -36,31 +36,31 @@ export interface DeletedLetters {
 
 type DiskInfo = Pick<LimitInfo, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
 
-export class Holdings {
-  readonly topicNames = new Shares();
-  readonly consumerNames = new Shares();
-  readonly topicBytes = new Shares();
+export class OwnerUsage {
+  readonly topicNames = new CallerQuotas();
+  readonly consumerNames = new CallerQuotas();
+  readonly topicBytes = new CallerQuotas();
   /** What the `Publisher` null holds. It takes no room from the callers that have names. */
-  readonly anonymousBytes = new Shares();
-  readonly deadLetterBytes = new Shares();
+  readonly anonymousBytes = new CallerQuotas();
+  readonly deadLetterBytes = new CallerQuotas();
   /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
-  readonly heldMemory = new Shares();
-  readonly workers = new Shares();
+  readonly heldMemory = new CallerQuotas();
+  readonly workers = new CallerQuotas();
   /** Oldest first. */
   readonly deletedLetters = new Map<string, DeletedLetters>();
-  /** Whether a share for held messages has got room that a consumer may have lacked, since workers were served. */
+  /** Whether a quota for held messages has got room that a consumer may have lacked, since workers were served. */
   hasFreedMemory = false;
   /** The bytes with which each topic is counted, and the same for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
   readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'outlineLength' | 'workerCount', number>>();
-  readonly #outlineMemory = new Shares();
+  readonly #outlineMemory = new CallerQuotas();
   readonly #info: DiskInfo;
 
   constructor(info: DiskInfo) {
     this.#info = info;
   }
 
-  /** The limit of the pool `heldMemoryLength`. */
+  /** The limit of the resource `heldMemoryLength`. */
   get heldLimit(): number {
     return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#info).heldMemoryLength);
   }
@@ -107,13 +107,13 @@ export class Holdings {
 
   addConsumer(topic: Topic, consumer: Consumer): void {
     this.consumerNames.add(consumer.owner, 1);
-    topic.consumerShares.add(consumer.owner, 1);
+    topic.consumerQuotas.add(consumer.owner, 1);
     this.recountConsumer(consumer);
   }
 
   removeConsumer(topic: Topic, consumer: Consumer): void {
     this.consumerNames.add(consumer.owner, -1);
-    topic.consumerShares.add(consumer.owner, -1);
+    topic.consumerQuotas.add(consumer.owner, -1);
     if (consumer.kind === 'shared') {
       this.#countWork(consumer, 0, 0, 0);
       this.#countedWork.delete(consumer);
@@ -152,7 +152,7 @@ export class Holdings {
   /** The memory that a shared consumer may use for further messages. It may be negative. */
   roomLengthOf({ deliveries: { memoryLength, workers }, owner }: SharedConsumer): number {
     const { used, limit } = this.heldMemory.usageOf(owner, this.heldLimit);
-    const sparedLength = SPARED_SHARE * this.heldLimit;
+    const sparedLength = SPARED_FRACTION * this.heldLimit;
     const sharedLength = Math.min(limit - used, Math.max(limit - used - sparedLength, sparedLength - memoryLength));
     return Math.max(SURE_MEMORY_LENGTH - (memoryLength - workers.memoryLength), sharedLength);
   }
@@ -167,7 +167,7 @@ export class Holdings {
   }
 
   /**
-   * How many messages an outline may have. Outlines leave half of a share to the messages that workers need. At a low
+   * How many messages an outline may have. Outlines leave half of a quota to the messages that workers need. At a low
    * disk they are short, or a short reset would put long notes into the reserve.
    */
   outlineLimitOf(consumer: SharedConsumer): number {
@@ -176,7 +176,7 @@ export class Holdings {
     if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
       return SURE_OUTLINE_COUNT;
     }
-    return length < SPARED_SHARE * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;
+    return length < SPARED_FRACTION * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
@@ -196,13 +196,13 @@ export class Holdings {
     };
   }
 
-  /** @param factor 1 adds the topic to the shares, and -1 takes it out. */
+  /** @param factor 1 adds the topic to the quotas, and -1 takes it out. */
   #countTopic(topic: Topic, factor: 1 | -1): void {
     this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : factor);
     if (topic.kind === 'deadLetters') {
       this.deadLetterBytes.add(topic.owner, factor * topic.log.diskLength);
     } else {
-      topic.published.forEach((length, publisher) => void this.#addToShare(publisher, factor * length));
+      topic.published.forEach((length, publisher) => void this.#addToQuota(publisher, factor * length));
     }
   }
 
@@ -225,10 +225,10 @@ export class Holdings {
     } else {
       published.set(publisher, sum);
     }
-    this.#addToShare(publisher, length);
+    this.#addToQuota(publisher, length);
   }
 
-  #addToShare(publisher: Publisher, length: number): void {
+  #addToQuota(publisher: Publisher, length: number): void {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
@@ -237,7 +237,8 @@ export class Holdings {
     const before = this.#countedWork.get(consumer) ?? { heldLength: 0, outlineLength: 0, workerCount: 0 };
     this.#countedWork.set(consumer, { heldLength, outlineLength, workerCount });
     this.hasFreedMemory ||=
-      heldLength < before.heldLength && this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_SHARE) - ROW_LENGTH);
+      heldLength < before.heldLength &&
+      this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_FRACTION) - ROW_LENGTH);
     this.heldMemory.add(owner, heldLength - before.heldLength);
     this.#outlineMemory.add(owner, outlineLength - before.outlineLength);
     this.workers.add(owner, workerCount - before.workerCount);

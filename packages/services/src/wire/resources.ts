@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that callers can make grow in a typed service. Each pool has the gauges `aeron_service_used` and
+ * All that callers can make grow in a typed service. Each resource has the gauges `aeron_service_used` and
  * `aeron_service_limit`, a warning, and a row in `docs/reference/LIMITS.md`. All of them come from this table.
  */
 
-export interface PoolRow {
+export interface ResourceRow {
   readonly what: string;
   /** For whose share it counts. */
   readonly owner: string;
@@ -16,7 +16,7 @@ export interface PoolRow {
   readonly needsFreeDisk: boolean;
 }
 
-export const POOLS = {
+export const RESOURCES = {
   tableMemoryLength: {
     what: 'bytes of rows and timers',
     owner: 'the service',
@@ -127,8 +127,8 @@ export const POOLS = {
     atLimit: 'these calls of the caller fail with DISK_FULL. Free some disk space, or add some',
     needsFreeDisk: false,
   },
-} as const satisfies Record<string, PoolRow>;
+} as const satisfies Record<string, ResourceRow>;
 
-export type Pool = keyof typeof POOLS;
+export type Resource = keyof typeof RESOURCES;
 
-export const POOL_NAMES = Object.keys(POOLS) as readonly Pool[];
+export const RESOURCE_NAMES = Object.keys(RESOURCES) as readonly Resource[];

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How callers share the pools of `POOLS`, so that none can use up what the others need. See ADR 254. */
-import { POOLS, type Pool } from '@aeron/services/internal';
+/**
+ * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See ADR
+ * 254.
+ */
+import { RESOURCES, type Resource } from '@aeron/services/internal';
 import { reject } from './budgets.ts';
 
-/** How full the share of one identity is. */
+/** How full the quota of one identity is. */
 export interface Usage {
   /** Undefined for a limit that all share. */
   readonly identity: string | undefined;
@@ -17,7 +20,7 @@ export interface Usage {
  * The amount of something that each identity holds. One may hold the limit, less half of what the others hold. So one
  * that takes all it can get leaves half of the limit to the next, and all together hold less than twice the limit.
  */
-export class Shares {
+export class CallerQuotas {
   readonly #amounts = new Map<string, number>();
   #total = 0;
 
@@ -76,16 +79,16 @@ export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
   );
 }
 
-/** The details and the advice that the warning about a pool and its refusal have in common. */
-export function usageText(pool: Pool, { identity, used, limit, details }: Usage): string {
+/** The details and the advice that the warning about a resource and its refusal have in common. */
+export function usageText(resource: Resource, { identity, used, limit, details }: Usage): string {
   const where = `${identity === undefined ? '' : ` caller=${identity}`}${details === undefined ? '' : ` ${details}`}`;
-  return `name=${pool} used=${used} limit=${limit}${where}. At the limit, ${POOLS[pool].atLimit}`;
+  return `name=${resource} used=${used} limit=${limit}${where}. At the limit, ${RESOURCES[resource].atLimit}`;
 }
 
 /** @throws Rejection LIMIT_REACHED. */
-export function requireRoom(pool: Pool, usage: Usage): void {
+export function requireRoom(resource: Resource, usage: Usage): void {
   if (usage.used >= usage.limit) {
-    reject('LIMIT_REACHED', `a limit of the service is reached: ${usageText(pool, usage)}`);
+    reject('LIMIT_REACHED', `a limit of the service is reached: ${usageText(resource, usage)}`);
   }
 }
 

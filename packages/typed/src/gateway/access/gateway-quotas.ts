@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How callers share the connections and the memory of a gateway. These are pure rules. See ADR 284. */
+/** The quota of each caller for the connections and the memory of a gateway. These are pure rules. See ADR 284. */
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { refusal } from './refusal.ts';
 
 /** A caller may hold three times what it leaves free: three quarters alone, and the next as much of the rest. */
 const HELD_PER_FREE = 3;
 
-export class Shares {
+export class GatewayQuotas {
   readonly #name: string;
   readonly #limit: number;
   readonly #held = new Map<string, number>();
@@ -22,7 +22,7 @@ export class Shares {
     const held = (this.#held.get(caller) ?? 0) + amount;
     if (amount > 0 && held > HELD_PER_FREE * (this.#limit - this.#total - amount)) {
       const details = `caller=${caller} held=${held - amount} ${this.#name}=${this.#limit}`;
-      throw refusal('LIMIT_REACHED', `the caller has used up its share of this gateway: ${details}`);
+      throw refusal('LIMIT_REACHED', `the caller has used up its quota of this gateway: ${details}`);
     }
     this.#total += amount;
     if (held === 0) {
