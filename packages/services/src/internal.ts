@@ -17,10 +17,10 @@ export {
   type Handler,
   type HandlerKind,
   NO_RULES,
-  outlineDifferences,
-  outlineOf,
   type Permission,
   type Rules,
+  schemaHashDifferences,
+  schemaHashOf,
   versionsOf,
 } from './definition/rules.ts';
 export type { Definition } from './definition/service-definition.ts';

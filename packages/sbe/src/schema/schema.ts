@@ -30,15 +30,15 @@ export function readSchema(
   if (root.tag !== 'messageSchema') {
     throw root.error('is no SBE schema', 'Start the schema with <sbe:messageSchema>.');
   }
-  const outline = readOutline(root, file, warn);
+  const withoutHeader = readSchemaWithoutHeader(root, file, warn);
   const children = root.childrenOf(['types', 'message', 'messages'], warn);
   const elements = children.filter(({ tag }) => tag === 'types').flatMap((child) => unwrap(child, TYPE_TAGS, warn));
   const messageElements = children
     .filter(({ tag }) => tag !== 'types')
     .flatMap((child) => unwrap(child, ['message'], warn));
-  const headerTypes = new Types(outline, elements, int64, () => undefined);
+  const headerTypes = new Types(withoutHeader, elements, int64, () => undefined);
   const headerElement = headerTypes.composite(root.get('headerType') ?? 'messageHeader', root);
-  const schema = { ...outline, header: readMessageHeader(headerElement, headerTypes) };
+  const schema = { ...withoutHeader, header: readMessageHeader(headerElement, headerTypes) };
   requireFit(root, 'id', schema.id, schema.header.schemaId);
   requireFit(root, 'version', schema.version, schema.header.version);
   const types = new Types(schema, elements, int64, warn);
@@ -62,7 +62,7 @@ function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[
     : element.childrenOf([...tags, element.tag], warn).flatMap((child) => unwrap(child, tags, warn));
 }
 
-function readOutline(root: Element, { path }: SchemaFile, warn: Warn): Schema {
+function readSchemaWithoutHeader(root: Element, { path }: SchemaFile, warn: Warn): Schema {
   const byteOrder = root.get('byteOrder') ?? 'littleEndian';
   if (!BYTE_ORDERS.includes(byteOrder)) {
     warn(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One version of a service as data, and its outline. */
+/** One version of a service as data, and its schema hash. */
 import {
   bytesOf,
   ConfigurationError,
@@ -208,7 +208,7 @@ export function versionsOf(rules: Rules): Rules[] {
 }
 
 /** The declarations that decide what an entry of the log does, and who gets an answer. */
-const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
+const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
   commands: ({ commands, hasTopics, publishes }) => [
     ...commands.keys(),
     ...(hasTopics ? ['those for topics'] : []),
@@ -224,20 +224,20 @@ const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>
 };
 
 /**
- * A hash for each part of the outline. It covers no code, no queries, and no indexes that refuse nothing, so a release
- * can change those. It stays the same when older versions are dropped from the code.
+ * The schema hash of a version, which has a hash for each part. It covers no code, no queries, and no indexes that
+ * refuse nothing, so a release can change those. It stays the same when older versions are dropped from the code.
  */
-export function outlineOf(rules: Rules): string {
+export function schemaHashOf(rules: Rules): string {
   const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
-  return Object.values(OUTLINE_PARTS)
+  return Object.values(SCHEMA_HASH_PARTS)
     .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
     .join('-');
 }
 
-/** Names the parts in which the rules differ from an outline, with the declarations that the rules have there. */
-export function outlineDifferences(rules: Rules, outline: string): string[] {
-  const [own, found] = [outlineOf(rules).split('-'), outline.split('-')];
-  return Object.entries(OUTLINE_PARTS)
+/** Names the parts in which the rules differ from a schema hash, with the declarations that the rules have there. */
+export function schemaHashDifferences(rules: Rules, schemaHash: string): string[] {
+  const [own, found] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
+  return Object.entries(SCHEMA_HASH_PARTS)
     .filter((_, index) => own[index] !== found[index])
     .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
 }

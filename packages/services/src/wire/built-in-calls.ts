@@ -171,7 +171,7 @@ export const BUILT_IN_CALLS = {
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
       fromVersion: COUNT,
       version: COUNT,
-      outline: NAME,
+      schemaHash: NAME,
       needsActivation: FLAG,
       engineLevel: COUNT,
       secret: NAME,

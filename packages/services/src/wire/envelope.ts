@@ -102,7 +102,7 @@ export interface Announcement {
   readonly voterIds: readonly number[];
   readonly fromVersion: number;
   readonly version: number;
-  readonly outline: string;
+  readonly schemaHash: string;
   readonly needsActivation: boolean;
   readonly engineLevel: number;
 }
@@ -120,7 +120,7 @@ export type Request = Hello | Command | Query | Status | Announce | Activate | S
 /** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
 export interface FirstVersion {
   readonly version: number;
-  readonly outline: string;
+  readonly schemaHash: string;
   readonly secret: string;
   /** The heap, the disk and the storage reserve of the leader. The default limits follow from them. */
   readonly heapLength: number;
@@ -218,7 +218,7 @@ type AnnouncementFields = readonly [
   voterIds: readonly number[],
   fromVersion: number,
   version: number,
-  outline: string,
+  schemaHash: string,
   needsActivation: boolean,
   engineLevel: number,
 ];
@@ -320,39 +320,39 @@ export function idOf(message: unknown): number | null {
 
 /** @param fields of a checked request, or from a snapshot. */
 export function decodeAnnouncement(fields: unknown): Announcement {
-  const [, memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel] =
+  const [, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel] =
     fields as AnnouncementFields;
-  return { memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel };
+  return { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel };
 }
 
 export function announcementFields(announcement: Announcement): AnnouncementFields {
-  const { memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel } = announcement;
-  return [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation, engineLevel];
+  const { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel } = announcement;
+  return [ANNOUNCE, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel];
 }
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, outline, secret, heapLength, diskLength, reserveLength, engineLevel = 0] = Array.isArray(message)
+  const [version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel = 0] = Array.isArray(message)
     ? message
     : [];
   return isCount(version) &&
-    isName(outline) &&
+    isName(schemaHash) &&
     isName(secret) &&
     [heapLength, diskLength, reserveLength, engineLevel].every(isCount)
-    ? { version, outline, secret, heapLength, diskLength, reserveLength, engineLevel }
+    ? { version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel }
     : undefined;
 }
 
 export function firstVersionFields({
   version,
-  outline,
+  schemaHash,
   secret,
   heapLength,
   diskLength,
   reserveLength,
   engineLevel,
 }: FirstVersion): unknown[] {
-  return [version, outline, secret, heapLength, diskLength, reserveLength, engineLevel];
+  return [version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel];
 }
 
 /** @returns undefined for any other message. */

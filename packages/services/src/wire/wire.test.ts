@@ -110,7 +110,7 @@ describe('the envelope', () => {
     voterIds: [0, 1],
     fromVersion: 2,
     version: 3,
-    outline: 'o',
+    schemaHash: 'o',
     needsActivation: true,
     engineLevel: 4,
   };

@@ -44,7 +44,7 @@ export function setLimit(
   }
   const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
   scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
-  const declared = requireRules(newest, scalars.version, scalars.outline, dependencies.cluster.logPosition);
+  const declared = requireRules(newest, scalars.version, scalars.schemaHash, dependencies.cluster.logPosition);
   dependencies.executor = new Executor(dependencies, declared);
   configureEvents(dependencies);
   return { code: null, result: statusOf(dependencies) };

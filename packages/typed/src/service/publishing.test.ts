@@ -2,7 +2,7 @@
 /** Handlers that publish (ADR 273), and what a service stores of the values that it checks (ADR 272). */
 
 import { DISK_LEVEL_TIMER_IDS, DISK_LOW, DISK_OK } from '@aeron/cluster/consensus/disk-levels';
-import { outlineOf } from '@aeron/services/definition/rules';
+import { schemaHashOf } from '@aeron/services/definition/rules';
 import { defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
 import { bufferOf } from '@aeron/services/wire/bytes';
@@ -132,13 +132,13 @@ describe('the topic of a service', () => {
     expect(count()).toBe(1);
   });
 
-  it('is checked in the definition, and is a part of its outline', () => {
+  it('is checked in the definition, and is a part of its schema hash', () => {
     const define = (options: object) => () => defineService({ version: 1, topics: true, ...options });
     expect(define({ topics: false, publishes: { a: 'bytes' } })).toThrow('needs topics: true');
     expect(define({ publishes: { $events: 'bytes' } })).toThrow('topic=$events');
     expect(define({ publishes: { a: 'text' } })).toThrow('expected a Standard Schema');
-    const outlines = [{}, { a: 'bytes' }, { a: Order }].map((publishes) => outlineOf(define({ publishes })().rules));
-    expect(new Set(outlines).size).toBe(3);
+    const hashes = [{}, { a: 'bytes' }, { a: Order }].map((publishes) => schemaHashOf(define({ publishes })().rules));
+    expect(new Set(hashes).size).toBe(3);
   });
 });
 

@@ -3,7 +3,7 @@
 
 import type { ClientSession } from '@aeron/cluster/service/client-session';
 import type { Cluster } from '@aeron/cluster/service/cluster';
-import { outlineOf } from '@aeron/services/definition/rules';
+import { schemaHashOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
 import { bufferOf } from '@aeron/services/wire/bytes';
@@ -79,7 +79,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29, 1]);
+  requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29, 1]);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>

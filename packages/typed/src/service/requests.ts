@@ -57,8 +57,8 @@ export class Requests {
 
   /** @throws AgentTerminationError if this code lacks the version that the state is at. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
-    const { version, outline } = state.scalars;
-    const rules = version === 0 ? NO_RULES : requireRules(newest, version, outline, cluster.logPosition);
+    const { version, schemaHash } = state.scalars;
+    const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster.logPosition);
     this.#cluster = cluster;
     this.#state = state;
     this.#newest = newest;

@@ -12,8 +12,8 @@ import {
   firstVersionFields,
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
-  outlineOf,
   type Rules,
+  schemaHashOf,
 } from '@aeron/services/internal';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
@@ -118,8 +118,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       state = new ServiceState(cluster.files, options.engine?.(cluster));
       isSnapshotDue = false;
       if (snapshot !== undefined) {
-        await state.load(snapshot, ({ version, outline }) =>
-          requireRules(rules, version, outline, cluster.logPosition),
+        await state.load(snapshot, ({ version, schemaHash }) =>
+          requireRules(rules, version, schemaHash, cluster.logPosition),
         );
       }
       run();
@@ -163,7 +163,7 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
   const first = {
     version: rules.version,
-    outline: outlineOf(rules),
+    schemaHash: schemaHashOf(rules),
     secret: secret.join(''),
     heapLength: host.heapLength,
     diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),

@@ -52,16 +52,16 @@ export class Upgrades {
     const { cluster, state } = this.#dependencies;
     const { engine, scalars, tables } = state;
     if (first !== undefined && scalars.version === 0) {
-      const { version, outline, secret } = first;
+      const { version, schemaHash, secret } = first;
       requireLevel(engine, first.engineLevel);
       scalars.engineLevel = first.engineLevel;
-      const rules = requireRules(this.#newest, version, outline, cluster.logPosition);
+      const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
       scalars.memberSecret = secret;
       scalars.heapLength = first.heapLength;
       scalars.diskLength = first.diskLength;
       scalars.reserveLength = first.reserveLength;
       tables.declare(rules.tables);
-      this.#begin(new Executor(this.#dependencies, rules), outline);
+      this.#begin(new Executor(this.#dependencies, rules), schemaHash);
       this.#listener.onSwitch(false);
     }
   }
@@ -125,22 +125,22 @@ export class Upgrades {
     }
   }
 
-  #upgrade({ version, outline }: Announcement, onEnd: (outcome: Outcome) => void): void {
+  #upgrade({ version, schemaHash }: Announcement, onEnd: (outcome: Outcome) => void): void {
     const { cluster, state } = this.#dependencies;
-    const rules = requireRules(this.#newest, version, outline, cluster.logPosition);
+    const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
     const executor = new Executor(this.#dependencies, rules, state.tables.copy());
     this.#isMigrating = true;
-    cluster.continueEntry(this.#migrate(executor, outline, onEnd));
+    cluster.continueEntry(this.#migrate(executor, schemaHash, onEnd));
   }
 
-  *#migrate(executor: Executor, outline: string, onEnd: (outcome: Outcome) => void): Generator<void> {
+  *#migrate(executor: Executor, schemaHash: string, onEnd: (outcome: Outcome) => void): Generator<void> {
     const { announcements, scalars } = this.#dependencies.state;
     const { version } = executor.rules;
     const execution = yield* executor.migrate();
     announcements.clear();
     const consequence = `version ${version} never begins; repair it under a higher number. Its migration has failed`;
     if (this.#dependencies.replies.requireSuccess(execution, consequence)) {
-      this.#begin(executor, outline);
+      this.#begin(executor, schemaHash);
     } else {
       scalars.failedVersion = version;
     }
@@ -150,11 +150,11 @@ export class Upgrades {
     this.#endEntry();
   }
 
-  #begin(executor: Executor, outline: string): void {
+  #begin(executor: Executor, schemaHash: string): void {
     const { scalars, topics } = this.#dependencies.state;
     this.#dependencies.executor = executor;
     scalars.version = executor.rules.version;
-    scalars.outline = outline;
+    scalars.schemaHash = schemaHash;
     configureEvents(this.#dependencies);
     claimServiceTopics(topics, executor);
     answerEarlyHellos(this.#dependencies);

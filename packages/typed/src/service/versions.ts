@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which rules apply. A member that lacks them stops, because other rules would give another state. */
 import { AgentTerminationError } from '@aeron/core';
-import { type Announcement, outlineDifferences, outlineOf, type Rules, versionsOf } from '@aeron/services/internal';
+import {
+  type Announcement,
+  type Rules,
+  schemaHashDifferences,
+  schemaHashOf,
+  versionsOf,
+} from '@aeron/services/internal';
 import type { ServiceState } from '../state/service-state.ts';
 
 /** The version and the engine level that a member announces. Either is 0 if its code has none that is newer. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;
-  readonly outline: string;
+  readonly schemaHash: string;
   readonly needsActivation: boolean;
   readonly engineLevel: number;
 }
@@ -17,7 +23,7 @@ export interface NextVersion {
 export const NO_VERSION: NextVersion = {
   fromVersion: 0,
   version: 0,
-  outline: 'none',
+  schemaHash: 'none',
   needsActivation: false,
   engineLevel: 0,
 };
@@ -31,7 +37,7 @@ export function nextVersion(newest: Rules, { engine, scalars }: ServiceState): N
     return engineLevel === 0 ? undefined : { ...NO_VERSION, engineLevel };
   }
   const { version, needsActivation } = next;
-  return { fromVersion, version, outline: outlineOf(next), needsActivation, engineLevel };
+  return { fromVersion, version, schemaHash: schemaHashOf(next), needsActivation, engineLevel };
 }
 
 /** The announcements that name a version of the service. The others name only a feature level. */
@@ -49,15 +55,15 @@ export function agreedLevel({ voterIds }: Announcement, all: readonly Announceme
 
 /** An upgrade needs the same announcement from all voters that it names. It does not wait for a standby. */
 export function isAgreed(latest: Announcement, all: readonly Announcement[]): boolean {
-  const contentOf = ({ voterIds, fromVersion, version, outline, needsActivation }: Announcement): string =>
-    JSON.stringify([voterIds, fromVersion, version, outline, needsActivation]);
+  const contentOf = ({ voterIds, fromVersion, version, schemaHash, needsActivation }: Announcement): string =>
+    JSON.stringify([voterIds, fromVersion, version, schemaHash, needsActivation]);
   return latest.voterIds.every((id) =>
     all.some((other) => other.memberId === id && contentOf(other) === contentOf(latest)),
   );
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */
-export function requireRules(newest: Rules, version: number, outline: string, logPosition: number): Rules {
+export function requireRules(newest: Rules, version: number, schemaHash: string, logPosition: number): Rules {
   const known = versionsOf(newest);
   const rules = known.find((each) => each.version === version);
   const details = `version=${version} knownVersions=${known.map((each) => each.version).join()} logPosition=${logPosition}`;
@@ -68,9 +74,9 @@ export function requireRules(newest: Rules, version: number, outline: string, lo
         : 'Deploy code that still has this version, and drop it only when all members have a snapshot of a later one';
     throw new AgentTerminationError(`this member lacks the rules of a version in its log: ${details}. ${advice}`);
   }
-  if (outline !== outlineOf(rules)) {
+  if (schemaHash !== schemaHashOf(rules)) {
     throw new AgentTerminationError(
-      `this code has other ${outlineDifferences(rules, outline).join(' and ')} than the version had when it began: ${details}. ` +
+      `this code has other ${schemaHashDifferences(rules, schemaHash).join(' and ')} than the version had when it began: ${details}. ` +
         'Restore them, and make the change in a new version with upgrade()',
     );
   }

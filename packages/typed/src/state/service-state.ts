@@ -51,7 +51,7 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
   engineLevel: 'engineLevel',
   isLevelHeld: 'isLevelHeld',
   version: 'version',
-  outline: 'outline',
+  schemaHash: 'schemaHash',
   failedVersion: 'failedVersion',
   memberSecret: 'memberSecret',
   resultHash: 'resultHash',
@@ -77,8 +77,8 @@ export class ServiceState {
     isLevelHeld: false,
     /** 0 until the first version has begun. */
     version: 0,
-    /** The outline with which the version has begun. */
-    outline: '',
+    /** The schema hash with which the version has begun. */
+    schemaHash: '',
     /** The last version whose migration has failed. It never begins. */
     failedVersion: 0,
     /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */

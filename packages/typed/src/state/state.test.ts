@@ -12,7 +12,7 @@ import { CallerQuotas } from '../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../machine/idempotency-keys.ts';
 import { Deliveries } from '../topics/store/deliveries.ts';
 import { memoryFiles } from '../topics/store/fixtures/memory-files.ts';
-import { Outline } from '../topics/store/outline.ts';
+import { MessageIndex } from '../topics/store/message-index.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../topics/store/topic.ts';
 import { ServiceState } from './service-state.ts';
 
@@ -89,8 +89,8 @@ function publish({ topics }: ServiceState, count: number): void {
       deliveries,
       dueMs: 500,
       deadOffset: 0,
-      outline: new Outline(3),
-      deadOutline: new Outline(0),
+      messageIndex: new MessageIndex(3),
+      deadLetterIndex: new MessageIndex(0),
       letter: { id: 0, parts: [Uint8Array.of(1)] },
       isAtLimit: false,
     });
@@ -285,7 +285,7 @@ describe('a snapshot', () => {
       voterIds: [0, 1],
       fromVersion: 1,
       version: 2,
-      outline: 'o',
+      schemaHash: 'o',
       needsActivation: true,
       engineLevel: 0,
     };

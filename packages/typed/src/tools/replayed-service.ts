@@ -175,7 +175,7 @@ export class ReplayedService {
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
       this.files.begin(filesDirectory, this.#listedFiles, readFile);
-      await state.load(body, ({ version, outline }) => requireRules(newest, version, outline, logPosition));
+      await state.load(body, ({ version, schemaHash }) => requireRules(newest, version, schemaHash, logPosition));
     }
     const nothing = (): void => undefined;
     const run = (call: Call, execute: () => Execution): Execution => {

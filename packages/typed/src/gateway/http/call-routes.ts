@@ -14,7 +14,7 @@ import {
   type ServiceStatus,
   STATUS,
 } from '@aeron/services/internal';
-import type { CallOutline, ServiceOutline } from '../plan/service-outline.ts';
+import type { CallDescription, ServiceDescription } from '../plan/service-description.ts';
 import { JSON_TYPE } from './exchange.ts';
 import type { InputChecker } from './input-checker.ts';
 import { parseJson, toJson } from './json.ts';
@@ -80,31 +80,34 @@ function builtInRoute(name: BuiltInName, { kind, doc, fields, result, right }: C
   };
 }
 
-export function serviceRoutes({ commands, queries, version: newest }: ServiceOutline, checker: InputChecker): Route[] {
-  const commandRoute = (outline: CallOutline) =>
+export function serviceRoutes(
+  { commands, queries, version: newest }: ServiceDescription,
+  checker: InputChecker,
+): Route[] {
+  const commandRoute = (described: CallDescription) =>
     route({
-      ...infoOf('commands', outline),
+      ...infoOf('commands', described),
       parameters: KEY,
       async run(call, { 'idempotency-key': idempotencyKey }) {
         const { link, signal, exchange } = call;
-        const { name, hasChanged } = outline;
+        const { name, hasChanged } = described;
         const version = hasChanged ? await runningVersionOf(call) : newest;
         const ask = () => ({ version, name, input: inputOf(call), hasKey: idempotencyKey !== undefined });
         const stored = await checker.check(exchange, ask);
         return toJson(await link.calls.command(name, undefined, stored, { signal, idempotencyKey }));
       },
     });
-  const queryRoute = (outline: CallOutline) =>
+  const queryRoute = (described: CallDescription) =>
     route({
-      ...infoOf('queries', outline),
+      ...infoOf('queries', described),
       parameters: {},
       run: (call) =>
-        call.link.calls.query(outline.name, ANY_VALUE, inputOf(call), { signal: call.signal }).then(toJson),
+        call.link.calls.query(described.name, ANY_VALUE, inputOf(call), { signal: call.signal }).then(toJson),
     });
   return [...commands.map(commandRoute), ...queries.map(queryRoute)];
 }
 
-function infoOf(kind: 'commands' | 'queries', { name, input }: CallOutline) {
+function infoOf(kind: 'commands' | 'queries', { name, input }: CallDescription) {
   return {
     id: `${kind}.${name}`,
     method: 'POST',

@@ -7,7 +7,7 @@ import { PORT_MAX } from '@aeron/core/internal';
 import type { Rules } from '@aeron/services/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
-import { outlineService, type ServiceOutline } from './service-outline.ts';
+import { describeService, type ServiceDescription } from './service-description.ts';
 
 export interface MemberInfo {
   readonly defaultPort: number;
@@ -28,7 +28,7 @@ export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 
   readonly proxies: readonly Network[];
   readonly origins: readonly string[];
   readonly maxConnections: number;
-  readonly service: ServiceOutline;
+  readonly service: ServiceDescription;
   /** The name of the channel to `serveInputChecks`. */
   readonly checkChannel: string;
 }
@@ -102,7 +102,7 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
     provider,
     revokedFile,
     maxConnections: options.maxConnections ?? GATEWAY_LIMITS.connectionCount,
-    service: outlineService(info.rules),
+    service: describeService(info.rules),
     checkChannel: `aeron-gateway-${randomUUID()}`,
   };
 }

@@ -14,7 +14,7 @@ import {
 import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
 import { Deliveries, wellFormed } from '../store/deliveries.ts';
-import { Outline } from '../store/outline.ts';
+import { MessageIndex } from '../store/message-index.ts';
 import {
   activeConsumerOf,
   type Consumer,
@@ -266,8 +266,8 @@ function addSharedConsumer({ topics, moment }: CommandCall<'aeron.join'>, topic:
     dueMs: null,
     isAtLimit: false,
     deadOffset: dead.sentBackOffset,
-    outline: new Outline(info.offset),
-    deadOutline: new Outline(dead.sentBackOffset),
+    messageIndex: new MessageIndex(info.offset),
+    deadLetterIndex: new MessageIndex(dead.sentBackOffset),
     letter: null,
   });
 }

@@ -69,7 +69,7 @@ function nextOfSingle(topic: Topic, { offset: first, sessionId, instance }: Sing
 
 /** The long line of one key, or many delayed messages, must not hide what the other keys wait for. */
 function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
-  const { dead, deadOffset, outline } = consumer;
+  const { dead, deadOffset, messageIndex } = consumer;
   const { table } = consumer.deliveries;
   const { state } = table.columns;
   const [firsts, others]: [number[], number[]] = [[], []];
@@ -81,7 +81,7 @@ function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
   }
   const unseen = (isSentBack: boolean, first: number, end: number): Listed[] =>
     offsetsFrom(homeOf(consumer, { isSentBack }), first, end).map((offset) => {
-      const dueMs = isSentBack ? 0 : outline.dueMsAt(offset);
+      const dueMs = isSentBack ? 0 : messageIndex.dueMsAt(offset);
       const wait = dueMs > nowMs ? { state: 'delayed' as const, nextAttemptMs: dueMs } : { state: 'ready' as const };
       return { ...UNTRIED, isSentBack, offset, ...wait };
     });

@@ -6,8 +6,8 @@
 
 import { storedForm } from '@aeron/core/internal';
 import { encode } from '@aeron/services/internal';
+import { INDEX_ROW_LENGTH, indexRowsOf } from '../store/message-index.ts';
 import type { NoteSubject } from '../store/note-queue.ts';
-import { OUTLINED_LENGTH, outlineRowsOf } from '../store/outline.ts';
 import { reachedAgeLimitsOf } from '../store/retention.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
 import type { Cut } from '../store/topic-log.ts';
@@ -42,7 +42,7 @@ interface Findings extends Partial<WorkNote> {
 
 /**
  * The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. A
- * leading note has only a part of an outline, and another note follows it.
+ * leading note has only a part of a message index, and another note follows it.
  */
 type Note = readonly [type: typeof NOTE, subject: object, findings: object | null, isLeading: boolean];
 
@@ -64,7 +64,7 @@ const FINDINGS = storedForm<Findings>({
       ],
     },
   ],
-  outline: ['outline', { topicId: 'topicId', offset: 'offset', rows: 'rows' }],
+  messageIndex: ['messageIndex', { topicId: 'topicId', offset: 'offset', rows: 'rows' }],
   letters: [
     'letters',
     {
@@ -110,10 +110,10 @@ export function onNote({ executor: { moment, rules }, state }: TopicDependencies
   const subject = SUBJECT.decode(storedSubject);
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
-  const { retention, outline = null, letters = [] } = FINDINGS.decode(findings ?? {});
+  const { retention, messageIndex = null, letters = [] } = FINDINGS.decode(findings ?? {});
   if (consumer !== undefined) {
     const work = new SharedWork({ state, moment, rules }, consumer);
-    const mayReadOn = work.onNote({ outline, letters });
+    const mayReadOn = work.onNote({ messageIndex, letters });
     if (!isLeading) {
       // A long letter keeps the turn, so that few consumers hold parts of one.
       topics.notes.onNote(subject, consumer.letter !== null && consumer.owner === subject.owner);
@@ -142,23 +142,23 @@ function retentionOf(topics: Topics, subject: NoteSubject, nowMs: number): Findi
     : { retention: { topicId: topic.log.scalars.topicId, cut: findCut(topics, topic, nowMs) } };
 }
 
-/** The last note is filled first, so its outline is empty only if nothing could be read. */
+/** The last note is filled first, so its message index is empty only if nothing could be read. */
 function workNotesOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
-  const { topic, outline } = sourceOf(consumer);
-  const partCount = Math.min(NOTE_ROW_COUNT, Math.floor(room / OUTLINED_LENGTH));
+  const { topic, messageIndex } = sourceOf(consumer);
+  const partCount = Math.min(NOTE_ROW_COUNT, Math.floor(room / INDEX_ROW_LENGTH));
   const lastCount = consumer.deliveries.dying.size > 0 ? Math.ceil(partCount / 4) : partCount;
   const count = Math.min(wantedCountOf(topics, consumer), leadingCount * partCount + lastCount);
-  const rows = readOutline(topics, consumer, count);
-  const parts: WorkNote['outline'][] = [];
-  for (let end = rows.length / OUTLINED_LENGTH; parts.length <= leadingCount; ) {
+  const rows = readIndexRows(topics, consumer, count);
+  const parts: WorkNote['messageIndex'][] = [];
+  for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= leadingCount; ) {
     const start = Math.max(0, end - (parts.length === 0 ? lastCount : partCount));
-    const part = rows.subarray(start * OUTLINED_LENGTH, end * OUTLINED_LENGTH);
-    parts.unshift({ topicId: topic.log.scalars.topicId, offset: outline.nextOffset + start, rows: part });
+    const part = rows.subarray(start * INDEX_ROW_LENGTH, end * INDEX_ROW_LENGTH);
+    parts.unshift({ topicId: topic.log.scalars.topicId, offset: messageIndex.nextOffset + start, rows: part });
     end = start;
   }
   const last = parts.pop() ?? null;
   const letters = readLetters(topics, consumer, room - (last?.rows.length ?? 0));
-  return [...parts.map((part) => ({ outline: part })), { outline: count === 0 ? null : last, letters }];
+  return [...parts.map((part) => ({ messageIndex: part })), { messageIndex: count === 0 ? null : last, letters }];
 }
 
 function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
@@ -168,18 +168,18 @@ function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
 }
 
 /** It ends before a message that is damaged. */
-function readOutline(topics: Topics, consumer: SharedConsumer, count: number): Uint8Array {
-  const { topic, outline } = sourceOf(consumer);
-  const endOffset = outline.nextOffset + count;
+function readIndexRows(topics: Topics, consumer: SharedConsumer, count: number): Uint8Array {
+  const { topic, messageIndex } = sourceOf(consumer);
+  const endOffset = messageIndex.nextOffset + count;
   const reader = topics.readerOf(topic);
   const parts: Uint8Array[] = [];
-  for (let offset = outline.nextOffset, length = 0; offset < endOffset && length < AHEAD_LENGTH; ) {
+  for (let offset = messageIndex.nextOffset, length = 0; offset < endOffset && length < AHEAD_LENGTH; ) {
     const batch = isStored(topic, offset) ? reader.batchAt(offset) : undefined;
     if (batch === undefined) {
       break;
     }
     const records = batch.records.subarray(batch.startOf(offset));
-    parts.push(outlineRowsOf(records, Math.min(endOffset, batch.nextOffset) - offset, batch.timeMs));
+    parts.push(indexRowsOf(records, Math.min(endOffset, batch.nextOffset) - offset, batch.timeMs));
     length += records.length;
     offset = batch.nextOffset;
   }

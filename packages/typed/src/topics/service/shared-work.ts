@@ -10,9 +10,9 @@ import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/services
 import type { Work } from '../../machine/budgets.ts';
 import { type Circumstances, type Dying, IS_SENT_BACK, type MessagePlace } from '../store/deliveries.ts';
 import { handOut, type Supply } from '../store/hand-out.ts';
+import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
 import { NONE, ROW_LENGTH } from '../store/message-table.ts';
 import type { NoteSubject } from '../store/note-queue.ts';
-import { OUTLINED_LENGTH, type Outline } from '../store/outline.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { BLOCK_LENGTH } from '../store/segment-format.ts';
 import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
@@ -35,13 +35,13 @@ export const AHEAD_LENGTH = 4 * 1024 ** 2;
 /** Where the next messages of a consumer come from. Dead letters that were sent back come first. */
 export interface Source {
   readonly topic: Topic;
-  readonly outline: Outline;
+  readonly messageIndex: MessageIndex;
   readonly endOffset: number;
 }
 
 /** What the leader has read for a shared consumer. */
 export interface WorkNote {
-  readonly outline: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
+  readonly messageIndex: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
   readonly letters: readonly LetterPart[];
 }
 
@@ -54,10 +54,10 @@ export interface LetterPart {
   readonly found: { readonly originOffset: number; readonly timeMs: number; readonly bytes: Uint8Array } | null;
 }
 
-export function sourceOf({ dead, deadOffset, outline, deadOutline }: SharedConsumer): Source {
+export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: SharedConsumer): Source {
   return deadOffset < dead.sentBackOffset
-    ? { topic: dead, outline: deadOutline, endOffset: dead.sentBackOffset }
-    : { topic: dead.root, outline, endOffset: dead.root.log.nextOffset };
+    ? { topic: dead, messageIndex: deadLetterIndex, endOffset: dead.sentBackOffset }
+    : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
 }
 
 /** The topic that has a message. */
@@ -73,13 +73,13 @@ export function isStored({ log }: Topic, offset: number): boolean {
 
 /** The number of messages that the next notes should describe. */
 export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
-  const { topic, outline, endOffset } = sourceOf(consumer);
-  if (outline.nextOffset >= endOffset || outline.recordsLength >= AHEAD_LENGTH / 2) {
+  const { topic, messageIndex, endOffset } = sourceOf(consumer);
+  if (messageIndex.nextOffset >= endOffset || messageIndex.recordsLength >= AHEAD_LENGTH / 2) {
     return 0;
   }
-  const limit = ownerUsage.outlineLimitOf(consumer);
-  return outline.count <= limit / 2 && isStored(topic, outline.nextOffset)
-    ? Math.min(limit - outline.count, endOffset - outline.nextOffset)
+  const limit = ownerUsage.indexLimitOf(consumer);
+  return messageIndex.count <= limit / 2 && isStored(topic, messageIndex.nextOffset)
+    ? Math.min(limit - messageIndex.count, endOffset - messageIndex.nextOffset)
     : 0;
 }
 
@@ -177,14 +177,17 @@ export class SharedWork implements Supply {
    *
    * @returns false at a damaged message, where asking again would never end. The next take asks.
    */
-  onNote({ outline: described, letters }: WorkNote): boolean {
+  onNote({ messageIndex: described, letters }: WorkNote): boolean {
     const consumer = this.#consumer;
     const { ownerUsage } = this.#topics;
-    const { topic, outline, endOffset } = this.#source;
-    const fits = described?.topicId === topic.log.scalars.topicId && described.offset === outline.nextOffset;
+    const { topic, messageIndex, endOffset } = this.#source;
+    const fits = described?.topicId === topic.log.scalars.topicId && described.offset === messageIndex.nextOffset;
     if (fits) {
-      const count = Math.min(ownerUsage.outlineLimitOf(consumer) - outline.count, endOffset - outline.nextOffset);
-      outline.add(described.rows.subarray(0, OUTLINED_LENGTH * Math.max(0, count)));
+      const count = Math.min(
+        ownerUsage.indexLimitOf(consumer) - messageIndex.count,
+        endOffset - messageIndex.nextOffset,
+      );
+      messageIndex.add(described.rows.subarray(0, INDEX_ROW_LENGTH * Math.max(0, count)));
       ownerUsage.recountConsumer(consumer);
     }
     for (const part of letters) {
@@ -244,8 +247,8 @@ export class SharedWork implements Supply {
     }
     deliveries.table.shrink();
     topics.ownerUsage.recountConsumer(consumer);
-    const { outline, endOffset } = sourceOf(consumer);
-    consumer.isAtLimit = outline.offset < endOffset && topics.ownerUsage.roomLengthOf(consumer) < ROW_LENGTH;
+    const { messageIndex, endOffset } = sourceOf(consumer);
+    consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.roomLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
     if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
       topics.notes.ask(subjectOf(consumer));
@@ -255,12 +258,12 @@ export class SharedWork implements Supply {
   takeIn(): number {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    const { topic, outline } = this.#source;
-    const { offset } = outline;
+    const { topic, messageIndex } = this.#source;
+    const { offset } = messageIndex;
     const isSentBack = topic === this.#dead;
-    const row = deliveries.add(offset, outline.keyHash, outline.length, isSentBack);
-    deliveries.table.columns.mark[row] = outline.dueMs;
-    outline.shift();
+    const row = deliveries.add(offset, messageIndex.keyHash, messageIndex.length, isSentBack);
+    deliveries.table.columns.mark[row] = messageIndex.dueMs;
+    messageIndex.shift();
     if (isSentBack) {
       consumer.deadOffset = offset + 1;
     } else {
@@ -319,9 +322,9 @@ export class SharedWork implements Supply {
   #findUnseen(): void {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
-    const { topic, outline } = this.#source;
+    const { topic, messageIndex } = this.#source;
     const roomCount = Math.max(0, Math.floor(this.#topics.ownerUsage.roomLengthOf(consumer) / ROW_LENGTH));
-    this.unseenCount = outline.offset < topic.log.firstOffset ? 0 : Math.min(outline.count, roomCount);
+    this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, roomCount);
   }
 
   /** Passes over dead letters that were deleted, and over all that an operator has given up. */
@@ -334,8 +337,8 @@ export class SharedWork implements Supply {
     }
     consumer.offset = this.#topic.log.skipLost(consumer.offset);
     consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), sentBackOffset);
-    consumer.outline.moveTo(consumer.offset);
-    consumer.deadOutline.moveTo(consumer.deadOffset);
+    consumer.messageIndex.moveTo(consumer.offset);
+    consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
 
   /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a client that writes its own requests can make a topic server spend. */
 
-import { outlineOf } from '@aeron/services/definition/rules';
+import { schemaHashOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
 import {
   BUILT_IN_CALLS,
@@ -76,7 +76,7 @@ function start(
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
+  requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
   const logNotes = (): void => {
     for (let note = notes.shift(); note !== undefined; note = notes.shift()) {
       requests.onMessage(undefined, decode(note));

@@ -57,16 +57,18 @@ export function newsOf(
   if (!isStuck(topics, consumer, instance)) {
     return undefined;
   }
-  const { topic, outline } = sourceOf(consumer);
-  if (topic === consumer.dead.root && outline.offset < topic.log.firstOffset) {
-    rejectGone(topic, `offset=${outline.offset}`, consumer.name);
+  const { topic, messageIndex } = sourceOf(consumer);
+  if (topic === consumer.dead.root && messageIndex.offset < topic.log.firstOffset) {
+    rejectGone(topic, `offset=${messageIndex.offset}`, consumer.name);
   }
-  if (!isStored(topic, outline.offset)) {
+  if (!isStored(topic, messageIndex.offset)) {
     return news;
   }
   // A take asks for the note again. Damage ends the worker only when all that is before it is done.
   const reader = topics.readerOf(topic);
-  return (workers.heldCount > 0 ? reader.batchAt(outline.offset) : reader.requireBatchAt(outline.offset)) && news;
+  return (
+    (workers.heldCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) && news
+  );
 }
 
 /** Whether a take would renew a credit, tell the worker something, or hand out what the last entry had no work for. */
@@ -84,17 +86,18 @@ function owesTake(
   if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
     return false;
   }
-  const { topic, outline } = sourceOf(consumer);
-  const hasUnseen = outline.count > 0 && outline.offset >= topic.log.firstOffset;
+  const { topic, messageIndex } = sourceOf(consumer);
+  const hasUnseen = messageIndex.count > 0 && messageIndex.offset >= topic.log.firstOffset;
   return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.roomLengthOf(consumer) >= ROW_LENGTH);
 }
 
 /** Whether the worker has room, but the next message is deleted, or no note about it is on its way. */
 function isStuck({ notes }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
-  const { topic, outline, endOffset } = sourceOf(consumer);
-  const lacksNote = (): boolean => outline.count === 0 && outline.offset < endOffset && !notes.has(subjectOf(consumer));
-  return workers.open.has(instance) && !scalars.isReset && (outline.offset < topic.log.firstOffset || lacksNote());
+  const { topic, messageIndex, endOffset } = sourceOf(consumer);
+  const lacksNote = (): boolean =>
+    messageIndex.count === 0 && messageIndex.offset < endOffset && !notes.has(subjectOf(consumer));
+  return workers.open.has(instance) && !scalars.isReset && (messageIndex.offset < topic.log.firstOffset || lacksNote());
 }
 
 /** Adds the records to a lease that the members have agreed on. It ends before a message that it can't read or send. */

@@ -52,11 +52,11 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
 
 /** Of the messages that the consumer has not looked at, because no worker has room. */
 function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
-  const { dead, deadOffset, outline, deadOutline } = consumer;
-  const { offset, dueMs } = outline.firstDue(nowMs);
+  const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
+  const { offset, dueMs } = messageIndex.firstDue(nowMs);
   const letterMs =
-    deadOffset < dead.sentBackOffset ? storedMsOf(topics, dead, deadOffset, deadOutline) : Number.POSITIVE_INFINITY;
-  return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, outline)));
+    deadOffset < dead.sentBackOffset ? storedMsOf(topics, dead, deadOffset, deadLetterIndex) : Number.POSITIVE_INFINITY;
+  return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, messageIndex)));
 }
 
 /** @returns Infinity if there is no message from that offset on. */

@@ -15,10 +15,12 @@ const HELD_MEMORY_LENGTH = 80 * 1024 ** 2;
 const SPARED_FRACTION = 1 / 16;
 /** Messages that have been taken in can still get leases when the quota is exceeded by this factor. */
 const LEASE_ALLOWANCE = 1.25;
-/** The messages in an outline. Several leases fit a long one, so the next note comes before the workers need it. */
-const LONG_OUTLINE_COUNT = 16_384;
-const OUTLINE_COUNT = 1024;
-const SURE_OUTLINE_COUNT = 64;
+/**
+ * The messages in a message index. Several leases fit a long one, so the next note comes before the workers need it.
+ */
+const LONG_INDEX_ROW_COUNT = 16_384;
+const INDEX_ROW_COUNT = 1024;
+const SURE_INDEX_ROW_COUNT = 64;
 /**
  * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
  * make a long dead letter, so a caller could fill the disk by deleting its letters and failing again.
@@ -52,8 +54,8 @@ export class OwnerUsage {
   hasFreedMemory = false;
   /** The bytes with which each topic is counted, and the same for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
-  readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'outlineLength' | 'workerCount', number>>();
-  readonly #outlineMemory = new CallerQuotas();
+  readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'indexLength' | 'workerCount', number>>();
+  readonly #indexMemory = new CallerQuotas();
   readonly #info: DiskInfo;
 
   constructor(info: DiskInfo) {
@@ -122,10 +124,10 @@ export class OwnerUsage {
 
   recountConsumer(consumer: Consumer): void {
     if (consumer.kind === 'shared') {
-      const { deliveries, outline, deadOutline } = consumer;
-      const outlineLength = outline.memoryLength + deadOutline.memoryLength;
-      const heldLength = Math.max(0, deliveries.memoryLength + outlineLength - SURE_MEMORY_LENGTH);
-      this.#countWork(consumer, heldLength, outlineLength, deliveries.workers.instances.size);
+      const { deliveries, messageIndex, deadLetterIndex } = consumer;
+      const indexLength = messageIndex.memoryLength + deadLetterIndex.memoryLength;
+      const heldLength = Math.max(0, deliveries.memoryLength + indexLength - SURE_MEMORY_LENGTH);
+      this.#countWork(consumer, heldLength, indexLength, deliveries.workers.instances.size);
     }
   }
 
@@ -167,16 +169,18 @@ export class OwnerUsage {
   }
 
   /**
-   * How many messages an outline may have. Outlines leave half of a quota to the messages that workers need. At a low
-   * disk they are short, or a short reset would put long notes into the reserve.
+   * How many messages a message index may have. Message indexes leave half of a quota to the messages that workers
+   * need. At a low disk they are short, or a short reset would put long notes into the reserve.
    */
-  outlineLimitOf(consumer: SharedConsumer): number {
+  indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.heldLimit;
-    const length = this.#outlineMemory.amountOf(consumer.owner);
+    const length = this.#indexMemory.amountOf(consumer.owner);
     if (this.#info.diskLevel !== DISK_OK || length >= limit / 2 || this.isScarce(consumer)) {
-      return SURE_OUTLINE_COUNT;
+      return SURE_INDEX_ROW_COUNT;
     }
-    return length < SPARED_FRACTION * limit ? Math.min(LONG_OUTLINE_COUNT, Math.floor(limit / 1024)) : OUTLINE_COUNT;
+    return length < SPARED_FRACTION * limit
+      ? Math.min(LONG_INDEX_ROW_COUNT, Math.floor(limit / 1024))
+      : INDEX_ROW_COUNT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
@@ -232,15 +236,15 @@ export class OwnerUsage {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
-  #countWork(consumer: SharedConsumer, heldLength: number, outlineLength: number, workerCount: number): void {
+  #countWork(consumer: SharedConsumer, heldLength: number, indexLength: number, workerCount: number): void {
     const { owner } = consumer;
-    const before = this.#countedWork.get(consumer) ?? { heldLength: 0, outlineLength: 0, workerCount: 0 };
-    this.#countedWork.set(consumer, { heldLength, outlineLength, workerCount });
+    const before = this.#countedWork.get(consumer) ?? { heldLength: 0, indexLength: 0, workerCount: 0 };
+    this.#countedWork.set(consumer, { heldLength, indexLength, workerCount });
     this.hasFreedMemory ||=
       heldLength < before.heldLength &&
       this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_FRACTION) - ROW_LENGTH);
     this.heldMemory.add(owner, heldLength - before.heldLength);
-    this.#outlineMemory.add(owner, outlineLength - before.outlineLength);
+    this.#indexMemory.add(owner, indexLength - before.indexLength);
     this.workers.add(owner, workerCount - before.workerCount);
   }
 

@@ -8,9 +8,9 @@ import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Deliveries, type StoredDeliveries } from './deliveries.ts';
+import { MessageIndex } from './message-index.ts';
 import type { StoredRow } from './message-table.ts';
 import type { NoteSubject } from './note-queue.ts';
-import { Outline } from './outline.ts';
 import type { DeletedLetters } from './owner-usage.ts';
 import { type Consumer, deadLettersOf, rootOf, sharedConsumerOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
@@ -156,8 +156,8 @@ const CONSUMER = storedForm<ConsumerRow>({
   deadOffset: 'deadOffset',
   isAtLimit: 'isAtLimit',
   deliveries: ['deliveries', DELIVERIES_NAMES],
-  outline: 'outline',
-  deadOutline: 'deadOutline',
+  messageIndex: 'messageIndex',
+  deadLetterIndex: 'deadLetterIndex',
   letter: ['letter', { id: 'id', parts: 'parts' }],
 });
 
@@ -230,7 +230,7 @@ function consumerRowOf(consumer: Consumer) {
     const { kind, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId } = consumer;
     return { kind, ...common, isReset, initialOffset, epoch, firstEpoch, lateOffset, instance, origin, sessionId };
   }
-  const { kind, dueMs, deadOffset, isAtLimit, deliveries, outline, deadOutline, letter } = consumer;
+  const { kind, dueMs, deadOffset, isAtLimit, deliveries, messageIndex, deadLetterIndex, letter } = consumer;
   return {
     kind,
     ...common,
@@ -239,8 +239,8 @@ function consumerRowOf(consumer: Consumer) {
     deadOffset,
     isAtLimit,
     deliveries: deliveries.stored(),
-    outline: [outline.offset, outline.rows] as const,
-    deadOutline: [deadOutline.offset, deadOutline.rows] as const,
+    messageIndex: [messageIndex.offset, messageIndex.rows] as const,
+    deadLetterIndex: [deadLetterIndex.offset, deadLetterIndex.rows] as const,
     letter,
   };
 }
@@ -254,8 +254,8 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
       ...row,
       dead,
       deliveries: new Deliveries(topics.keySeed, row.deliveries),
-      outline: new Outline(...row.outline),
-      deadOutline: new Outline(...row.deadOutline),
+      messageIndex: new MessageIndex(...row.messageIndex),
+      deadLetterIndex: new MessageIndex(...row.deadLetterIndex),
       letter: row.letter && { id: row.letter.id, parts: row.letter.parts.map((part) => Uint8Array.from(part)) },
     });
   }

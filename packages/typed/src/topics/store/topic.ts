@@ -12,7 +12,7 @@ import type {
 import { reject } from '../../machine/budgets.ts';
 import type { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { Deliveries } from './deliveries.ts';
-import type { Outline } from './outline.ts';
+import type { MessageIndex } from './message-index.ts';
 import type { TopicLog } from './topic-log.ts';
 
 export const DEFAULT_SETTINGS: TopicSettings = {
@@ -63,8 +63,8 @@ export interface SharedConsumer extends ConsumerBase {
   policy: RetryPolicy;
   readonly deliveries: Deliveries;
   /** They describe the messages from `offset` on, and the dead letters from `deadOffset` on. */
-  readonly outline: Outline;
-  readonly deadOutline: Outline;
+  readonly messageIndex: MessageIndex;
+  readonly deadLetterIndex: MessageIndex;
   /** The start of the record of the oldest dying message, if that is too long for one note. */
   letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /** No lease ends earlier, and no wait for which a worker has room. */

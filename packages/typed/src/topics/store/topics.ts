@@ -8,8 +8,8 @@ import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import { Grants } from './grants.ts';
+import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
 import { NoteQueue } from './note-queue.ts';
-import { OUTLINED_LENGTH, outlineRowsOf } from './outline.ts';
 import { OwnerUsage } from './owner-usage.ts';
 import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
 import {
@@ -159,10 +159,10 @@ export class Topics {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
       // A consumer that keeps up needs no note.
-      if (consumer.kind === 'shared' && consumer.outline.nextOffset === topic.log.nextOffset) {
-        const room = Math.max(0, this.ownerUsage.outlineLimitOf(consumer) - consumer.outline.count);
-        rows ??= outlineRowsOf(records, count, moment.nowMs);
-        consumer.outline.add(rows.subarray(0, OUTLINED_LENGTH * room));
+      if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
+        const room = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
+        rows ??= indexRowsOf(records, count, moment.nowMs);
+        consumer.messageIndex.add(rows.subarray(0, INDEX_ROW_LENGTH * room));
         this.ownerUsage.recountConsumer(consumer);
         if (consumer.deliveries.workers.open.size > 0) {
           this.dueWork.add(consumer);

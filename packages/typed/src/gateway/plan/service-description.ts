@@ -3,17 +3,17 @@
 import { type JsonSchema, messageOf, type Rules, type Schema, versionsOf } from '@aeron/services/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 
-export interface CallOutline {
+export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
   /** Whether its schema depends on the version that runs. */
   readonly hasChanged: boolean;
 }
 
-export interface ServiceOutline {
+export interface ServiceDescription {
   readonly version: number;
-  readonly commands: readonly CallOutline[];
-  readonly queries: readonly CallOutline[];
+  readonly commands: readonly CallDescription[];
+  readonly queries: readonly CallDescription[];
   readonly errors: readonly string[];
 }
 
@@ -39,7 +39,7 @@ const TAGGED = new Map([
   ['Uint8Array', tagged('$bytes', { contentEncoding: 'base64' })],
 ]);
 
-export function outlineService(rules: Rules): ServiceOutline {
+export function describeService(rules: Rules): ServiceDescription {
   const callsOf = (kind: 'commands' | 'queries') =>
     Array.from(rules[kind], ([name, { schema }]) => ({
       name,

@@ -15,17 +15,17 @@ import {
 } from '@aeron/services/internal';
 
 /** A message has an f64 for the hash of its key, a u32 for the length of its record, and an f64 for its due time. */
-export const OUTLINED_LENGTH = 20;
+export const INDEX_ROW_LENGTH = 20;
 const NO_ROWS = new Uint8Array(0);
 
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
 
 /** Describes at most `count` of the records, which were stored at that time. */
-export function outlineRowsOf(records: Uint8Array, count: number, timeMs: number): Uint8Array {
-  const rows = Buffer.allocUnsafe(count * OUTLINED_LENGTH);
+export function indexRowsOf(records: Uint8Array, count: number, timeMs: number): Uint8Array {
+  const rows = Buffer.allocUnsafe(count * INDEX_ROW_LENGTH);
   const view = viewOf(rows);
   let at = 0;
-  for (let start = 0; at < rows.length && start < records.length; at += OUTLINED_LENGTH) {
+  for (let start = 0; at < rows.length && start < records.length; at += INDEX_ROW_LENGTH) {
     const end = recordEndOf(records, start);
     const dueMs = hasWaitAt(records, start) ? dueMsOf(decodeRecord(bufferOf(records), start), timeMs) : undefined;
     view.setFloat64(at, keyHashOf(records, start), true);
@@ -36,7 +36,7 @@ export function outlineRowsOf(records: Uint8Array, count: number, timeMs: number
   return rows.subarray(0, at);
 }
 
-export class Outline {
+export class MessageIndex {
   /** The offset of its first message. */
   offset: number;
   count = 0;
@@ -57,12 +57,12 @@ export class Outline {
   }
 
   get rows(): Uint8Array {
-    return this.#buffer.subarray(this.#start, this.#start + OUTLINED_LENGTH * this.count);
+    return this.#buffer.subarray(this.#start, this.#start + INDEX_ROW_LENGTH * this.count);
   }
 
   /** An estimate that is the same on all members. */
   get memoryLength(): number {
-    return 2 * OUTLINED_LENGTH * this.count;
+    return 2 * INDEX_ROW_LENGTH * this.count;
   }
 
   /** These three describe the first message, which must exist. */
@@ -83,7 +83,7 @@ export class Outline {
     const index = offset - this.offset;
     return index < 0 || index >= this.count
       ? 0
-      : this.#view.getFloat64(this.#start + OUTLINED_LENGTH * index + 12, true);
+      : this.#view.getFloat64(this.#start + INDEX_ROW_LENGTH * index + 12, true);
   }
 
   /** The first message that is not known to wait for a later time. */
@@ -96,13 +96,13 @@ export class Outline {
   }
 
   add(rows: Uint8Array): void {
-    if (this.#start + OUTLINED_LENGTH * this.count + rows.length > this.#buffer.length) {
+    if (this.#start + INDEX_ROW_LENGTH * this.count + rows.length > this.#buffer.length) {
       this.#resize(this.memoryLength + rows.length);
     }
-    const end = this.#start + OUTLINED_LENGTH * this.count;
+    const end = this.#start + INDEX_ROW_LENGTH * this.count;
     this.#buffer.set(rows, end);
-    this.count += rows.length / OUTLINED_LENGTH;
-    for (let at = end; at < end + rows.length; at += OUTLINED_LENGTH) {
+    this.count += rows.length / INDEX_ROW_LENGTH;
+    for (let at = end; at < end + rows.length; at += INDEX_ROW_LENGTH) {
       this.recordsLength += this.#view.getUint32(at + 8, true);
     }
   }
@@ -110,7 +110,7 @@ export class Outline {
   /** Removes the first message. */
   shift(): void {
     this.recordsLength -= this.length;
-    this.#start += OUTLINED_LENGTH;
+    this.#start += INDEX_ROW_LENGTH;
     this.count--;
     this.offset++;
   }
@@ -120,7 +120,7 @@ export class Outline {
     if (offset !== this.offset) {
       this.offset = offset;
       this.recordsLength = 0;
-      this.#start += OUTLINED_LENGTH * this.count;
+      this.#start += INDEX_ROW_LENGTH * this.count;
       this.count = 0;
     }
     if (this.#buffer.length > 2 * this.memoryLength + 1024) {
