@@ -438,8 +438,8 @@ export class MemberProcess {
   #reportProgress(): void {
     const { syncedPosition: recordedPosition } = this.disk;
     const polledPosition = this.#polledPosition;
-    const isNews = recordedPosition !== this.#reportedRecorded || polledPosition !== this.#reportedPolled;
-    if (isNews && (this.#isReading || this.#isRecording)) {
+    const hasChanged = recordedPosition !== this.#reportedRecorded || polledPosition !== this.#reportedPolled;
+    if (hasChanged && (this.#isReading || this.#isRecording)) {
       this.#reportedRecorded = recordedPosition;
       this.#reportedPolled = polledPosition;
       this.handle({ type: 'logProgress', recordedPosition, polledPosition });

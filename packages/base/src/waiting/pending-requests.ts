@@ -43,7 +43,7 @@ export interface RequestLimits {
   /**
    * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
    */
-  readonly waitsForNews?: boolean;
+  readonly isLongPoll?: boolean;
 }
 
 export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
@@ -187,7 +187,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     for (const request of this.#calls.all()) {
       const waitedNs =
         this.#dependencies.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
-      if (request.isQuery && !request.waitsForNews && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
+      if (request.isQuery && !request.isLongPoll && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
           request,
@@ -356,7 +356,7 @@ class PendingRequest implements PendingCall {
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly outlivesHistory: boolean;
-  readonly waitsForNews: boolean;
+  readonly isLongPoll: boolean;
   readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
   readonly resolve: (answer: unknown) => void;
@@ -385,7 +385,7 @@ class PendingRequest implements PendingCall {
     this.isRepeatable = limits.isRepeatable;
     this.isQuery = limits.isQuery;
     this.outlivesHistory = limits.outlivesHistory ?? false;
-    this.waitsForNews = limits.waitsForNews ?? false;
+    this.isLongPoll = limits.isLongPoll ?? false;
     this.onSent = limits.onSent;
     this.timeoutMs = limits.timeoutMs;
     this.resolve = resolve as (answer: unknown) => void;

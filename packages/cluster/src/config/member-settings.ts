@@ -47,7 +47,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.leader.heartbeat.interval',
       default: '200ms',
       min: '1ms',
-      doc: 'How often a leader without news tells that it is there.',
+      doc: 'How often a leader that has nothing else to send tells that it is there.',
     }),
     terminationTimeoutNs: duration({
       property: 'aeron.cluster.termination.timeout',

@@ -355,8 +355,9 @@ export class FileKeeper {
     try {
       for (const { name, position } of takeDamageReports(this.#dependencies.platform.files, directory)) {
         const file = live.get(name);
-        const isNews = file !== undefined && !taken.has(file) && this.mender.damageAt(name, position) === undefined;
-        if (isNews && position < file.writtenLength) {
+        const isNewDamage =
+          file !== undefined && !taken.has(file) && this.mender.damageAt(name, position) === undefined;
+        if (isNewDamage && position < file.writtenLength) {
           taken.add(file);
           this.mender.onReported(name);
           this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;

@@ -121,7 +121,7 @@ export class StandbyReaders {
   poll(nowNs: number): number {
     const { callbacks, clock, sessions, state } = this.#dependencies;
     this.#passMarks();
-    if (this.#sweep === undefined && this.#hasNews) {
+    if (this.#sweep === undefined && this.#hasChanges) {
       this.#sweptPosition = state.logPosition;
       this.#sweptAtMs = this.#currentAtMs;
       this.#sweep = this.#askAll();
@@ -133,7 +133,7 @@ export class StandbyReaders {
       askCount += this.#sweep === undefined ? 0 : 1;
     }
     const sentCount = sessions.poll(nowNs);
-    this.isBusy = this.#sweep !== undefined || this.#hasNews || sessions.isBusy;
+    this.isBusy = this.#sweep !== undefined || this.#hasChanges || sessions.isBusy;
     return askCount + sentCount;
   }
 
@@ -141,7 +141,7 @@ export class StandbyReaders {
     this.#dependencies.sessions.disconnectAll();
   }
 
-  get #hasNews(): boolean {
+  get #hasChanges(): boolean {
     return this.#sweptPosition !== this.#dependencies.state.logPosition || this.#sweptAtMs !== this.#currentAtMs;
   }
 

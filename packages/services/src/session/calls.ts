@@ -90,7 +90,7 @@ export interface CommandOptions extends CallOptions {
 }
 
 /** The options of a request that does no harm if it is handled twice. */
-export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'waitsForNews'> {}
+export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'isLongPoll'> {}
 
 /** The service gives the id. The secret keeps other clients from using it. */
 export interface Caller {
@@ -293,7 +293,7 @@ export class Calls {
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
   async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
+    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesHistory = false, isLongPoll = false } = options;
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     const id = this.#nextId++;
     const request = build(id);
@@ -309,7 +309,7 @@ export class Calls {
       onSent: undefined,
       itemLength: 0,
       outlivesHistory,
-      waitsForNews,
+      isLongPoll,
     };
     const answered = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
     const answer = await this.#transport.host.turns

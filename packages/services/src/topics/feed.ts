@@ -138,7 +138,7 @@ class Feeder {
     if (acquired === null) {
       const reader = link.nextReader();
       return link
-        .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, waitsForNews: true })
+        .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
     }
     // A restored cluster can know this epoch, and have other messages at the offsets that this instance has read.

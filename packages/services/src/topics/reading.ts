@@ -76,7 +76,7 @@ export class Cursor {
   async endAt(end: Start): Promise<void> {
     const { link, topic } = this.#source;
     this.#plan.signal?.throwIfAborted();
-    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true };
+    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, isLongPoll: true };
     this.#endOffset = (await link.query('aeron.locate', { topic, from: end }, wait)).offset;
   }
 
@@ -151,7 +151,7 @@ export class Cursor {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
       // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
-      waitsForNews: true,
+      isLongPoll: true,
       outlivesHistory: reader === null && isPortable,
     });
   }
@@ -384,7 +384,7 @@ async function acquire(
     }
     const reader = link.nextReader();
     await link
-      .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: WITHOUT_END, waitsForNews: true })
+      .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: WITHOUT_END, isLongPoll: true })
       .finally(() => link.stop(reader));
   }
 }

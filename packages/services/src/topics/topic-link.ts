@@ -221,7 +221,7 @@ export class TopicLink {
     if (isKnown(from)) {
       return send(from);
     }
-    const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY, waitsForNews: true };
+    const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true };
     return this.locate(topic, from, wait).then(send, (cause) => {
       signal?.throwIfAborted();
       return send(null).catch((error) => Promise.reject(hasCode(error, 'UNKNOWN_CONSUMER') ? cause : error));

@@ -116,7 +116,7 @@ export class WorkerLink {
         this.#reader = link.nextReader();
         const knowsLimit = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
         const input = { ...member, received: this.#received, knowsLimit, reader: this.#reader };
-        const wait = { signal, timeoutMs: WITHOUT_END, waitsForNews: true };
+        const wait = { signal, timeoutMs: WITHOUT_END, isLongPoll: true };
         const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, wait);
         this.#reader = undefined;
         signal.throwIfAborted();

@@ -97,7 +97,7 @@ export class GatewayUpstream implements Upstream {
     this.#onLeader(client);
   }
 
-  /** The member reports by itself that it has no leader, so only a refusal is news for its operator. */
+  /** The member reports by itself that it has no leader, so its operator is only told of a refusal. */
   #onFailure(cause: unknown): void {
     // Clients get this text. That of a timeout has inner addresses, and advice that does not fit a member.
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : messageOf(cause);

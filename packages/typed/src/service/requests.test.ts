@@ -351,7 +351,7 @@ describe('the members', () => {
     expect(first).toEqual(second);
   });
 
-  it('note in their hash what the permission for consumers decides', () => {
+  it('record in their hash what the permission for consumers decides', () => {
     const hashes = [true, false].map((isAllowed) => {
       const { callerOf, state } = start(base.allow('consumers', () => isAllowed));
       callerOf('ada')('aeron.acquire', consumerOf('name'));

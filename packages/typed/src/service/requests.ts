@@ -28,7 +28,7 @@ import type { Execution } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
 import { Replies } from '../machine/replies.ts';
 import type { ServiceState } from '../state/service-state.ts';
-import { isNote, onNote } from '../topics/service/leader-notes.ts';
+import { isLeaderEntry, onLeaderEntry } from '../topics/service/leader-entries.ts';
 import { setLimit } from './administration.ts';
 import { Commands } from './commands.ts';
 import { Executor, type RequestDependencies } from './executor.ts';
@@ -90,8 +90,8 @@ export class Requests {
   /** A message of the log. @param session undefined if the service of a leader has sent the message. */
   onMessage(session: ClientSession | undefined, message: unknown): void {
     this.#commands.hasRun = false;
-    if (session === undefined && isNote(message)) {
-      onNote(this.#dependencies, message);
+    if (session === undefined && isLeaderEntry(message)) {
+      onLeaderEntry(this.#dependencies, message);
     } else if (session === undefined) {
       this.#upgrades.onFirstVersion(decodeFirstVersion(message));
     } else if (isList(message) && message.length <= MAX_LIST_COUNT) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member notes the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
+ * A member records the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
  * That finds a changed handler, helper, constant, schema or library.
  *
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
@@ -27,8 +27,8 @@ export class ResultRecord {
   readonly #cluster: Cluster;
   readonly #path: string;
   #file: { readonly view: DataView; unmap(): void } | undefined;
-  /** The newest note of an earlier run, until the replay has reached it. */
-  #expected: ReturnType<typeof newestNote>;
+  /** The newest record of an earlier run, until the replay has reached it. */
+  #expected: ReturnType<typeof newestRecord>;
   #offset = FIRST_SLOT;
 
   constructor(cluster: Cluster) {
@@ -86,7 +86,7 @@ export class ResultRecord {
         ? mapper.map(this.#path, { access: 'read-write' })
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
     const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
-    this.#expected = newestNote(view, this.#path);
+    this.#expected = newestRecord(view, this.#path);
     this.#file = { view, unmap: () => mapped.unmap() };
     if (this.#expected === undefined) {
       new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(STAMP);
@@ -95,7 +95,7 @@ export class ResultRecord {
 }
 
 /** @param view of the file. */
-export function newestNote(
+export function newestRecord(
   view: DataView,
   path: string,
 ): { logPosition: number; time: number; hash: number } | undefined {

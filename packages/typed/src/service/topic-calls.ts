@@ -15,7 +15,7 @@ import type { Usage } from '../machine/caller-quotas.ts';
 import type { Caller } from '../state/service-state.ts';
 import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
-import { offerNotes } from '../topics/service/leader-notes.ts';
+import { offerLeaderEntries } from '../topics/service/leader-entries.ts';
 import { createServiceTopics } from '../topics/service/service-topics.ts';
 import { serveWorkers } from '../topics/service/shared-work.ts';
 import { setTopicsTimer } from '../topics/service/topic-timer.ts';
@@ -87,8 +87,8 @@ export class TopicCalls {
 
   /** Runs after the answers of an entry are sent. It serves the reads for which the entry has brought messages. */
   afterAnswers(): void {
-    if (this.#dependencies.state.topics.notes.due.length > 0) {
-      offerNotes(this.#dependencies);
+    if (this.#dependencies.state.topics.leaderEntries.due.length > 0) {
+      offerLeaderEntries(this.#dependencies);
     }
     this.#readers.serveWaiting();
   }

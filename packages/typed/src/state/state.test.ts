@@ -94,7 +94,7 @@ function publish({ topics }: ServiceState, count: number): void {
       letter: { id: 0, parts: [Uint8Array.of(1)] },
       isAtLimit: false,
     });
-    topics.notes.add({ owner: 'shop', topic: 't', consumer: 'billing' });
+    topics.leaderEntries.add({ owner: 'shop', topic: 't', consumer: 'billing' });
     topics.addConsumer(topic, {
       kind: 'single',
       name: 'journal',

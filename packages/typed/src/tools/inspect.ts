@@ -5,7 +5,7 @@ import { type ClusterToolCall, type HistoryStart, StoredHistory, toPositionOf } 
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
 import { failureText } from '@aeron/services/internal';
 import { readSections } from '../machine/sections.ts';
-import { newestNote, RESULTS_FILE_NAME } from '../service/result-record.ts';
+import { newestRecord, RESULTS_FILE_NAME } from '../service/result-record.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
@@ -133,7 +133,7 @@ export function jsonOf(value: unknown): string {
   });
 }
 
-// The log has no results. But each snapshot has their hash, and a member notes the latest one.
+// The log has no results. But each snapshot has their hash, and a member records the latest one.
 
 export interface Contradiction {
   readonly text: string;
@@ -145,15 +145,15 @@ export class Evidence {
   /** Up to here, the replay is known to have given the results that the cluster had. */
   confirmedPosition: number;
   /** The hash of the results that the member has stored last. A backup has none. */
-  readonly #note: ReturnType<typeof newestNote>;
+  readonly #recorded: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, HistoryStart>;
 
   constructor(files: Files, { clusterDirectory, starts }: StoredHistory, start: HistoryStart) {
     this.confirmedPosition = start.logPosition;
     const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
-    this.#note =
+    this.#recorded =
       clusterDirectory !== undefined && files.kind(path) === 'file'
-        ? newestNote(new DataView(new Uint8Array(files.read(path)).buffer), path)
+        ? newestRecord(new DataView(new Uint8Array(files.read(path)).buffer), path)
         : undefined;
     this.#snapshots = new Map(starts.map((each) => [each.logPosition, each]));
   }
@@ -161,8 +161,9 @@ export class Evidence {
   /** Call it after each entry. */
   async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<Contradiction | undefined> {
     const snapshot = this.#snapshots.get(logPosition);
-    const note = this.#note?.logPosition === logPosition && this.#note.time === time ? this.#note : undefined;
-    const hash = snapshot === undefined ? note?.hash : await resultHashOf(snapshot);
+    const recorded =
+      this.#recorded?.logPosition === logPosition && this.#recorded.time === time ? this.#recorded : undefined;
+    const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
     if (hash !== undefined && hash !== state.scalars.resultHash) {
       const range = `fromPosition=${this.confirmedPosition} toPosition=${logPosition}`;
       return { snapshot, text: `a call between these positions gives another result than it did: ${range}` };

@@ -85,7 +85,7 @@ export class StorageReserve {
     this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
   }
 
-  /** A follower has reported a low disk. If that is news, it must not wait for the next check. */
+  /** A follower has reported a low disk. If that is new, it must not wait for the next check. */
   onLowFollower(memberId: number): void {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }

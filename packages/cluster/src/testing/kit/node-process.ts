@@ -173,7 +173,7 @@ export class NodeProcess {
 
   #invoked(name: PartName, part: InvokedPart, invoker: Pick<AgentInvoker, 'invoke'> = part.invoker): Part {
     this.#platform.process.assertAlive();
-    const unschedule = this.#schedule(name, invoker, this.#newsFor(name));
+    const unschedule = this.#schedule(name, invoker, this.#activityCounterOf(name));
     part.closed.then(unschedule, unschedule);
     return part;
   }
@@ -186,7 +186,7 @@ export class NodeProcess {
     );
   }
 
-  #newsFor(name: PartName): () => number {
+  #activityCounterOf(name: PartName): () => number {
     const busy = this.#busyCounts;
     const { files, process } = this.#platform;
     const ofClients = (): number => busy.archive + busy.module + busy.service + this.#notificationCount;
@@ -197,7 +197,11 @@ export class NodeProcess {
   }
 
   /** @returns a function that ends the job. */
-  #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined, news: () => number): () => void {
+  #schedule(
+    name: PartName,
+    invoker: Pick<AgentInvoker, 'invoke'> | undefined,
+    activityCount: () => number,
+  ): () => void {
     const { polledAgents } = this.#timeline;
     const work = (): number => {
       if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isHeld())) {
@@ -209,7 +213,7 @@ export class NodeProcess {
       }
       return workCount;
     };
-    const polledAgent = new PolledAgent({ work, news });
+    const polledAgent = new PolledAgent({ work, activityCount });
     polledAgents.add(polledAgent);
     return this.#platform.process.own(() => polledAgents.delete(polledAgent));
   }

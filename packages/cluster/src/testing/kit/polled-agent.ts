@@ -12,12 +12,12 @@ export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
   /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
-  readonly news: () => number;
+  readonly activityCount: () => number;
 }
 
 export class PolledAgent {
   readonly #dependencies: PolledAgentDependencies;
-  #seenNews = 0;
+  #seenActivityCount = 0;
   #sleepMs = 0;
   #dueMs = 0;
 
@@ -26,15 +26,15 @@ export class PolledAgent {
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#dueMs || this.#dependencies.news() !== this.#seenNews;
+    return nowMs >= this.#dueMs || this.#dependencies.activityCount() !== this.#seenActivityCount;
   }
 
   /** @returns the work count. */
   run(nowMs: number, stepMs: number): number {
     const workCount = this.#dependencies.work();
-    const news = this.#dependencies.news();
-    const lastSleepMs = news === this.#seenNews ? Math.max(stepMs, this.#sleepMs) : stepMs;
-    this.#seenNews = news;
+    const activityCount = this.#dependencies.activityCount();
+    const lastSleepMs = activityCount === this.#seenActivityCount ? Math.max(stepMs, this.#sleepMs) : stepMs;
+    this.#seenActivityCount = activityCount;
     this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
     // Long sleeps end together, so that an idle cluster takes few steps.
     const longestMs = MAX_SLEEP_MS * Math.min(stepMs, 2);

@@ -222,13 +222,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       properties: this.#setup.properties,
       errorHandler: (error: Error) => notice(error.message),
     };
-    const news = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
+    const activityCount = (): number => common.platform.process.host.receivedCount + this.#timeline.resumeCount;
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
       notice: (_, text) => notice(text),
       platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
-    }).then(({ invoker }) => this.#timeline.polledAgents.add(new PolledAgent({ work: () => invoker.invoke(), news })));
+    }).then(({ invoker }) =>
+      this.#timeline.polledAgents.add(new PolledAgent({ work: () => invoker.invoke(), activityCount })),
+    );
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
     return ClusterClient.connect({

@@ -139,7 +139,7 @@ export function valuesOf(parameters: RouteParameters, place: Parameter['in'], gi
 export interface Waiting {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
-  readonly waitsForNews: true;
+  readonly isLongPoll: true;
 }
 
 /** Runs the queries of a reader that waits on the leader. @returns undefined when the time is over. */
@@ -155,7 +155,7 @@ export async function longPoll<Result>(
   const timer = setTimeout(end, waitMs);
   signal.addEventListener('abort', end);
   try {
-    return await poll(reader, { signal: ending.signal, timeoutMs: Number.POSITIVE_INFINITY, waitsForNews: true });
+    return await poll(reader, { signal: ending.signal, timeoutMs: Number.POSITIVE_INFINITY, isLongPoll: true });
   } catch (error) {
     if (!ending.signal.aborted) {
       throw error;

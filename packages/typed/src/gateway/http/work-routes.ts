@@ -131,9 +131,13 @@ const take = route({
       await link.command('aeron.take', { ...worker, ...credit });
       leased = await longPoll(call, Math.max(MIN_WAIT_MS, msOf(wait)), async (reader, waiting) => {
         for (;;) {
-          const news = await link.query('aeron.receive', { ...worker, received: 0, knowsLimit: true, reader }, waiting);
-          if (news.leased !== null || news.isUnknown) {
-            return news.leased ?? undefined;
+          const received = await link.query(
+            'aeron.receive',
+            { ...worker, received: 0, knowsLimit: true, reader },
+            waiting,
+          );
+          if (received.leased !== null || received.isUnknown) {
+            return received.leased ?? undefined;
           }
           await link.command('aeron.take', { ...worker, ...credit });
         }

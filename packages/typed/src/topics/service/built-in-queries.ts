@@ -177,8 +177,8 @@ export function answerBuiltIn<Name extends BuiltInQuery>(
     const result = HANDLERS[name]({ dependencies, topics, guard, origin }, guard.admit(name, input));
     return result === WAITS ? undefined : { code: null, result: resultCodecOf(name).pack(result) };
   });
-  const mayBeNews = outcome?.code === 'UNKNOWN_TOPIC' || outcome?.code === 'FORBIDDEN';
-  return mayBeNews && mayCatchUp(origin) ? undefined : outcome;
+  const mayBeStale = outcome?.code === 'UNKNOWN_TOPIC' || outcome?.code === 'FORBIDDEN';
+  return mayBeStale && mayCatchUp(origin) ? undefined : outcome;
 }
 
 /**

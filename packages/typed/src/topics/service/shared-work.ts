@@ -10,9 +10,9 @@ import { type CallInput, type TakeResult, withOwnHeaders } from '@aeron/services
 import type { Work } from '../../machine/budgets.ts';
 import { type Circumstances, type Dying, IS_SENT_BACK, type MessagePlace } from '../store/deliveries.ts';
 import { handOut, type Supply } from '../store/hand-out.ts';
+import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
 import { NONE, ROW_LENGTH } from '../store/message-table.ts';
-import type { NoteSubject } from '../store/note-queue.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
 import { BLOCK_LENGTH } from '../store/segment-format.ts';
 import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
@@ -40,7 +40,7 @@ export interface Source {
 }
 
 /** What the leader has read for a shared consumer. */
-export interface WorkNote {
+export interface WorkFindings {
   readonly messageIndex: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
   readonly letters: readonly LetterPart[];
 }
@@ -71,7 +71,7 @@ export function isStored({ log }: Topic, offset: number): boolean {
   return offset >= firstOffset && (losses.length === 0 || log.lossAt(offset) === undefined);
 }
 
-/** The number of messages that the next notes should describe. */
+/** The number of messages that the next leader entries should describe. */
 export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
   if (messageIndex.nextOffset >= endOffset || messageIndex.recordsLength >= AHEAD_LENGTH / 2) {
@@ -87,7 +87,7 @@ export function letterStartOf({ letter }: SharedConsumer, { id }: Dying): number
   return letter?.id === id ? letter.parts.reduce((sum, { length }) => sum + length, 0) : 0;
 }
 
-export function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
+export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySubject {
   return { owner, topic: dead.root.name, consumer: name };
 }
 
@@ -177,7 +177,7 @@ export class SharedWork implements Supply {
    *
    * @returns false at a damaged message, where asking again would never end. The next take asks.
    */
-  onNote({ messageIndex: described, letters }: WorkNote): boolean {
+  onLeaderEntry({ messageIndex: described, letters }: WorkFindings): boolean {
     const consumer = this.#consumer;
     const { ownerUsage } = this.#topics;
     const { topic, messageIndex, endOffset } = this.#source;
@@ -251,7 +251,7 @@ export class SharedWork implements Supply {
     consumer.isAtLimit = messageIndex.offset < endOffset && topics.ownerUsage.roomLengthOf(consumer) < ROW_LENGTH;
     topics.onProgress(this.#topic, this.nowMs);
     if (deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(topics, consumer) > 0)) {
-      topics.notes.ask(subjectOf(consumer));
+      topics.leaderEntries.ask(subjectOf(consumer));
     }
   }
 

@@ -44,7 +44,7 @@ function start(
   reserveLength = RESERVE_LENGTH,
 ) {
   const answers: unknown[][] = [];
-  const notes: Buffer[] = [];
+  const leaderEntries: Buffer[] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
     const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
@@ -65,7 +65,7 @@ function start(
     aeron: { platform: { clock: { nanoTime: () => 0 } } },
     scheduleTimer: nothing,
     maxOfferLength: 16_352,
-    offerOwn: (note: Uint8Array) => notes.push(Buffer.from(note)),
+    offerOwn: (leaderEntry: Uint8Array) => leaderEntries.push(Buffer.from(leaderEntry)),
     asQuery: (act: () => void) => act(),
   };
   const files = new Map<string, Buffer>();
@@ -77,15 +77,15 @@ function start(
     runTopicQuery: (_, answer) => answer(),
   });
   requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
-  const logNotes = (): void => {
-    for (let note = notes.shift(); note !== undefined; note = notes.shift()) {
-      requests.onMessage(undefined, decode(note));
+  const logLeaderEntries = (): void => {
+    for (let leaderEntry = leaderEntries.shift(); leaderEntry !== undefined; leaderEntry = leaderEntries.shift()) {
+      requests.onMessage(undefined, decode(leaderEntry));
     }
   };
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
-    logNotes();
+    logLeaderEntries();
     return answers.splice(length, 1)[0] as unknown[];
   };
   let id = 1;
@@ -126,7 +126,7 @@ function start(
     for (let dueMs = state.scalars.topicTimerMs; dueMs !== null && dueMs <= endMs; dueMs = state.scalars.topicTimerMs) {
       cluster.time = dueMs;
       requests.onTimer(TOPICS_TIMER_ID);
-      logNotes();
+      logLeaderEntries();
       entryCount++;
     }
     cluster.time = endMs;
@@ -204,7 +204,7 @@ it('access lists and the files of a topic are bounded', () => {
   expect(files.size).toBeLessThan(20);
 });
 
-it('waits without news cost an entry nothing, and a change of access ends them', () => {
+it('waits that get no answer cost an entry nothing, and a change of access ends them', () => {
   let askedCount = 0;
   const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');

@@ -22,7 +22,7 @@ import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
 import { nothingAt, readFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
-import { mayHaveNews, newsOf, type WorkerWait } from './worker-news.ts';
+import { mayHaveAnswer, type WorkerWait, workerAnswerOf } from './worker-answers.ts';
 
 const MAX_REQUESTS_PER_READER = 8;
 /** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
@@ -222,7 +222,7 @@ export class WaitingReaders {
     }
   }
 
-  /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
+  /** Each group is looked at once, so that many waits cost nothing while none of them can be answered. */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.moment;
@@ -231,15 +231,15 @@ export class WaitingReaders {
       const { seen, wait } = group;
       const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
       const info = waitInfoOf(topics, topic, wait.consumer);
-      const hasNews =
+      const hasAnswer =
         wait.call === 'aeron.read'
           ? info.nextOffset !== seen.nextOffset || info.epoch !== seen.epoch
           : wait.call === 'aeron.await'
             ? consumer?.kind !== 'single' || consumer.sessionId === null
-            : consumer?.kind !== 'shared' || mayHaveNews(topics, consumer, wait, nowMs);
+            : consumer?.kind !== 'shared' || mayHaveAnswer(topics, consumer, wait, nowMs);
       const hasOtherRights = info.settings !== seen.settings || info.rightsChangeCount !== seen.rightsChangeCount;
       group.seen = info;
-      if (isDeleted || hasNews || hasOtherRights) {
+      if (isDeleted || hasAnswer || hasOtherRights) {
         this.#serveGroup(group, sent);
       }
     }
@@ -260,11 +260,11 @@ export class WaitingReaders {
     }
   }
 
-  /** Answers as many requests of the reader as it has news for. */
+  /** Answers as many requests of the reader as can be answered now. */
   #serve(reader: Reader): void {
     const { session, requestIds } = reader;
     for (let requestId = requestIds.at(0); requestId !== undefined; requestId = requestIds.at(0)) {
-      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#newsFor(guard, reader));
+      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#answerFor(guard, reader));
       if (outcome === undefined) {
         return;
       }
@@ -279,7 +279,7 @@ export class WaitingReaders {
   }
 
   /** @returns undefined if there is nothing to tell. */
-  #newsFor(guard: Guard, reader: Reader): Outcome | undefined {
+  #answerFor(guard: Guard, reader: Reader): Outcome | undefined {
     const { topics } = this.#dependencies.state;
     const { topic, wait } = reader;
     if (topics.all.get(topic.name) !== topic) {
@@ -295,7 +295,7 @@ export class WaitingReaders {
       const filter = guard.filterOf(topic, null, wait.consumer);
       const { nowMs } = this.#dependencies.executor.moment;
       const info = { nowMs, session: reader.session, filter: filter && charged(filter, reader) };
-      const result = newsOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
+      const result = workerAnswerOf(topics, sharedConsumerOf(topic, wait.consumer), wait, info);
       reader.isWoken = result !== undefined;
       reader.servedLength += result?.leased?.records.length ?? 0;
       return result && { code: null, result };

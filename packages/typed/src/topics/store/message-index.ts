@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The key, the length and the due time of the next messages of a shared consumer. That is all that the members need to
- * hand them out, so they read no file for it. It comes from the entry that publishes them, or else from a note. See ADR
- * 262.
+ * hand them out, so they read no file for it. It comes from the entry that publishes them, or else from a leader entry.
+ * See ADR 262.
  */
 import {
   bufferOf,

@@ -16,7 +16,8 @@ const SPARED_FRACTION = 1 / 16;
 /** Messages that have been taken in can still get leases when the quota is exceeded by this factor. */
 const LEASE_ALLOWANCE = 1.25;
 /**
- * The messages in a message index. Several leases fit a long one, so the next note comes before the workers need it.
+ * The messages in a message index. Several leases fit a long one, so the next leader entry comes before the workers
+ * need it.
  */
 const LONG_INDEX_ROW_COUNT = 16_384;
 const INDEX_ROW_COUNT = 1024;
@@ -170,7 +171,7 @@ export class OwnerUsage {
 
   /**
    * How many messages a message index may have. Message indexes leave half of a quota to the messages that workers
-   * need. At a low disk they are short, or a short reset would put long notes into the reserve.
+   * need. At a low disk they are short, or a short reset would put long leader entries into the reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.heldLimit;
@@ -248,7 +249,7 @@ export class OwnerUsage {
     this.workers.add(owner, workerCount - before.workerCount);
   }
 
-  /** Notes the new length. @returns by how much it has grown. */
+  /** Stores the new length. @returns by how much it has grown. */
   #growthOf(holder: Topic, length: number): number {
     const growth = length - (this.#counted.get(holder) ?? 0);
     this.#counted.set(holder, length);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, answers
- * and the leader's notes use it. See ADR 262.
+ * and leader entries use it. See ADR 262.
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
@@ -238,8 +238,8 @@ export class TopicReader {
     if (end.position === length && indexLength > 0 && this.#storedIndexOf(segmentNumber) === undefined) {
       gaps.push(gapBetween(segmentNumber, end, { ...end, position: length + indexLength }));
     }
-    const news = gaps.flatMap((gap) => this.#withoutLosses(gap));
-    return { damage: news.map((gap) => this.#damageOf(gap)), nextOffset: end.offset };
+    const newGaps = gaps.flatMap((gap) => this.#withoutLosses(gap));
+    return { damage: newGaps.map((gap) => this.#damageOf(gap)), nextOffset: end.offset };
   }
 
   /** The fingerprints among messages that were given up are unknown for good, so such a place is taken on trust. */

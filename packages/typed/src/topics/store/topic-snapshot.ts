@@ -8,9 +8,9 @@ import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Deliveries, type StoredDeliveries } from './deliveries.ts';
+import type { LeaderEntrySubject } from './leader-entry-queue.ts';
 import { MessageIndex } from './message-index.ts';
 import type { StoredRow } from './message-table.ts';
-import type { NoteSubject } from './note-queue.ts';
 import type { DeletedLetters } from './owner-usage.ts';
 import { type Consumer, deadLettersOf, rootOf, sharedConsumerOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
@@ -163,11 +163,11 @@ const CONSUMER = storedForm<ConsumerRow>({
 
 const MESSAGES = storedForm<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
 const GRANT = storedForm<Omit<Grant, 'caller'>>({ topics: 'topics', rights: 'rights' });
-const NOTE = storedForm<Omit<NoteSubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
+const LEADER_ENTRY_SUBJECT = storedForm<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
 const DELETED = storedForm<Omit<DeletedLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
 /** A topic comes before its dead letters, because it is older. */
-export function topicSections({ all, grants, ownerUsage, notes }: Topics): Section[] {
+export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
     Array.from(consumers.values(), (each) => [name, CONSUMER.encode(consumerRowOf(each))] as const);
@@ -176,7 +176,7 @@ export function topicSections({ all, grants, ownerUsage, notes }: Topics): Secti
     [['consumers'], topics.flatMap(consumersOf)],
     [['messages'], messageRowsOf(topics)],
     [['grants'], grants.all().map((grant) => [grant.caller, GRANT.encode(grant)])],
-    [['notes'], notes.all().map((note) => [note.owner, NOTE.encode(note)])],
+    [['leaderEntries'], leaderEntries.all().map((subject) => [subject.owner, LEADER_ENTRY_SUBJECT.encode(subject)])],
     [['deletedLetters'], Array.from(ownerUsage.deletedLetters.values(), (each) => [each.owner, DELETED.encode(each)])],
   ];
 }
@@ -192,8 +192,8 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
       return (name, row) => loadMessages(topics, loaded(topics, name), MESSAGES.decode(row));
     case 'grants':
       return (caller, row) => topics.grants.set({ caller, ...GRANT.decode(row) });
-    case 'notes':
-      return (owner, row) => void topics.notes.add({ owner, ...NOTE.decode(row) });
+    case 'leaderEntries':
+      return (owner, row) => void topics.leaderEntries.add({ owner, ...LEADER_ENTRY_SUBJECT.decode(row) });
     case 'deletedLetters':
       return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED.decode(row) });
     default:

@@ -65,7 +65,7 @@ export interface SharedConsumer extends ConsumerBase {
   /** They describe the messages from `offset` on, and the dead letters from `deadOffset` on. */
   readonly messageIndex: MessageIndex;
   readonly deadLetterIndex: MessageIndex;
-  /** The start of the record of the oldest dying message, if that is too long for one note. */
+  /** The start of the record of the oldest dying message, if that is too long for one leader entry. */
   letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /** No lease ends earlier, and no wait for which a worker has room. */
   dueMs: number | null;

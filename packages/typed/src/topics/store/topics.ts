@@ -8,8 +8,8 @@ import { reject } from '../../machine/budgets.ts';
 import { CallerQuotas } from '../../machine/caller-quotas.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import { Grants } from './grants.ts';
+import { LeaderEntryQueue } from './leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from './message-index.ts';
-import { NoteQueue } from './note-queue.ts';
 import { OwnerUsage } from './owner-usage.ts';
 import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
 import {
@@ -53,7 +53,7 @@ export interface TopicScalars {
 export class Topics {
   readonly all = new Map<string, Topic>();
   readonly grants = new Grants();
-  readonly notes = new NoteQueue();
+  readonly leaderEntries = new LeaderEntryQueue();
   readonly ownerUsage: OwnerUsage;
   readonly scalars: TopicScalars;
   /** The topics that the present entry has changed. */
@@ -158,7 +158,7 @@ export class Topics {
   append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
-      // A consumer that keeps up needs no note.
+      // A consumer that keeps up needs no leader entry.
       if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
         const room = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
         rows ??= indexRowsOf(records, count, moment.nowMs);
@@ -184,13 +184,13 @@ export class Topics {
   expire(topic: Topic, nowMs: number): void {
     const { firstOffset } = topic.log;
     if (deleteByAge(topic, nowMs)) {
-      this.notes.ask({ owner: topic.owner, topic: topic.name, consumer: null });
+      this.leaderEntries.ask({ owner: topic.owner, topic: topic.name, consumer: null });
     }
     topic.dueMs = null;
     this.#afterChange(topic, nowMs, firstOffset);
   }
 
-  /** Applies the note that `expire` has asked for. */
+  /** Applies the leader entry that `expire` has asked for. */
   cut(topic: Topic, cut: Cut | null, nowMs: number): void {
     if (cut !== null && mayCut(topic, cut, nowMs)) {
       const { firstOffset } = topic.log;

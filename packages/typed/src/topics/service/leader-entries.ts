@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What an entry of the log needs to know from a topic's files, the leader reads and writes into a later entry: a note.
+ * No entry of the log reads the files of a topic. The leader reads what is needed, and logs it in a leader entry.
  * So each member, each replay and each restore has the same results, whatever its own disk can read. See ADR 262.
  */
 
 import { storedForm } from '@aeron/core/internal';
 import { encode } from '@aeron/services/internal';
+import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, indexRowsOf } from '../store/message-index.ts';
-import type { NoteSubject } from '../store/note-queue.ts';
 import { reachedAgeLimitsOf } from '../store/retention.ts';
 import type { SharedConsumer, Topic } from '../store/topic.ts';
 import type { Cut } from '../store/topic-log.ts';
@@ -21,32 +21,32 @@ import {
   letterStartOf,
   SharedWork,
   sourceOf,
-  type WorkNote,
+  type WorkFindings,
   wantedCountOf,
 } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-const NOTE = 'note';
-const MAX_NOTE_LENGTH = 128 * 1024;
-/** Upper bounds for the fields of a note and of a part of a letter, besides their bytes. */
-const NOTE_FIELDS_LENGTH = 1500;
+const LEADER_ENTRY = 'leader';
+const MAX_LEADER_ENTRY_LENGTH = 128 * 1024;
+/** Upper bounds for the fields of a leader entry and of a part of a letter, besides their bytes. */
+const LEADER_ENTRY_FIELDS_LENGTH = 1500;
 const LETTER_FIELDS_LENGTH = 128;
 const MAX_LETTER_COUNT = 128;
-/** A note describes about this many messages with the default settings. A backlog needs more for each round. */
-const NOTE_ROW_COUNT = 700;
+/** A leader entry describes about this many messages with the default settings. A backlog needs more for each round. */
+const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
 
-interface Findings extends Partial<WorkNote> {
+interface Findings extends Partial<WorkFindings> {
   readonly retention?: { readonly topicId: number; readonly cut: Cut | null };
 }
 
 /**
  * The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. A
- * leading note has only a part of a message index, and another note follows it.
+ * leading entry has only a part of a message index, and another leader entry follows it.
  */
-type Note = readonly [type: typeof NOTE, subject: object, findings: object | null, isLeading: boolean];
+type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
-const SUBJECT = storedForm<NoteSubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
+const SUBJECT = storedForm<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
 
 const FINDINGS = storedForm<Findings>({
   retention: [
@@ -77,79 +77,87 @@ const FINDINGS = storedForm<Findings>({
 });
 
 /** @param message one that a service has sent to the log. No client can send such a message. */
-export function isNote(message: unknown): message is Note {
-  return Array.isArray(message) && message[0] === NOTE;
+export function isLeaderEntry(message: unknown): message is LeaderEntry {
+  return Array.isArray(message) && message[0] === LEADER_ENTRY;
 }
 
-/** Call it at the end of each entry that has made notes due. */
-export function offerNotes({ cluster, executor, state: { topics } }: TopicDependencies): void {
-  for (const subject of topics.notes.due.splice(0)) {
-    // All members must offer the same number of notes, so it depends only on the state.
+/** Call it at the end of each entry that has made leader entries due. */
+export function offerLeaderEntries({ cluster, executor, state: { topics } }: TopicDependencies): void {
+  for (const subject of topics.leaderEntries.due.splice(0)) {
+    // All members must offer the same number of leader entries, so it depends only on the state.
     const { consumer } = find(topics, subject);
     const wantedCount = consumer === undefined ? 0 : wantedCountOf(topics, consumer);
-    const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / NOTE_ROW_COUNT) - 1), MAX_LEADING_COUNT);
+    const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / LEADER_ENTRY_ROW_COUNT) - 1), MAX_LEADING_COUNT);
     let findings: Findings[] = [];
     cluster.asQuery(() => {
-      const room = Math.min(MAX_NOTE_LENGTH, cluster.maxOfferLength) - NOTE_FIELDS_LENGTH;
+      const room = Math.min(MAX_LEADER_ENTRY_LENGTH, cluster.maxOfferLength) - LEADER_ENTRY_FIELDS_LENGTH;
       findings =
         consumer === undefined
           ? [retentionOf(topics, subject, executor.moment.nowMs)]
-          : workNotesOf(topics, consumer, leadingCount, room);
+          : workFindingsOf(topics, consumer, leadingCount, room);
     });
     const stored = findings.map(FINDINGS.encode);
     for (let index = 0; index <= leadingCount; index++) {
       cluster.offerOwn(
-        encode([NOTE, SUBJECT.encode(subject), stored[index] ?? null, index < leadingCount] satisfies Note),
+        encode([
+          LEADER_ENTRY,
+          SUBJECT.encode(subject),
+          stored[index] ?? null,
+          index < leadingCount,
+        ] satisfies LeaderEntry),
       );
     }
   }
 }
 
-export function onNote({ executor: { moment, rules }, state }: TopicDependencies, note: Note): void {
-  const [, storedSubject, findings, isLeading] = note;
+export function onLeaderEntry(
+  { executor: { moment, rules }, state }: TopicDependencies,
+  leaderEntry: LeaderEntry,
+): void {
+  const [, storedSubject, findings, isLeading] = leaderEntry;
   const subject = SUBJECT.decode(storedSubject);
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
   const { retention, messageIndex = null, letters = [] } = FINDINGS.decode(findings ?? {});
   if (consumer !== undefined) {
     const work = new SharedWork({ state, moment, rules }, consumer);
-    const mayReadOn = work.onNote({ messageIndex, letters });
+    const mayReadOn = work.onLeaderEntry({ messageIndex, letters });
     if (!isLeading) {
       // A long letter keeps the turn, so that few consumers hold parts of one.
-      topics.notes.onNote(subject, consumer.letter !== null && consumer.owner === subject.owner);
+      topics.leaderEntries.onLeaderEntry(subject, consumer.letter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }
   }
   if (consumer !== undefined || isLeading) {
     return;
   }
-  topics.notes.onNote(subject, findings === null);
+  topics.leaderEntries.onLeaderEntry(subject, findings === null);
   if (retention !== undefined && topic?.log.scalars.topicId === retention.topicId) {
     topics.cut(topic, retention.cut, moment.nowMs);
   }
 }
 
-function find({ all }: Topics, subject: NoteSubject) {
+function find({ all }: Topics, subject: LeaderEntrySubject) {
   const topic = all.get(subject.topic);
   const consumer = subject.consumer === null ? undefined : topic?.consumers.get(subject.consumer);
   return { topic, consumer: consumer?.kind === 'shared' ? consumer : undefined };
 }
 
-function retentionOf(topics: Topics, subject: NoteSubject, nowMs: number): Findings {
+function retentionOf(topics: Topics, subject: LeaderEntrySubject, nowMs: number): Findings {
   const { topic } = find(topics, subject);
   return topic === undefined || subject.consumer !== null
     ? {}
     : { retention: { topicId: topic.log.scalars.topicId, cut: findCut(topics, topic, nowMs) } };
 }
 
-/** The last note is filled first, so its message index is empty only if nothing could be read. */
-function workNotesOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
+/** The last leader entry is filled first, so its message index is empty only if nothing could be read. */
+function workFindingsOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
   const { topic, messageIndex } = sourceOf(consumer);
-  const partCount = Math.min(NOTE_ROW_COUNT, Math.floor(room / INDEX_ROW_LENGTH));
+  const partCount = Math.min(LEADER_ENTRY_ROW_COUNT, Math.floor(room / INDEX_ROW_LENGTH));
   const lastCount = consumer.deliveries.dying.size > 0 ? Math.ceil(partCount / 4) : partCount;
   const count = Math.min(wantedCountOf(topics, consumer), leadingCount * partCount + lastCount);
   const rows = readIndexRows(topics, consumer, count);
-  const parts: WorkNote['messageIndex'][] = [];
+  const parts: WorkFindings['messageIndex'][] = [];
   for (let end = rows.length / INDEX_ROW_LENGTH; parts.length <= leadingCount; ) {
     const start = Math.max(0, end - (parts.length === 0 ? lastCount : partCount));
     const part = rows.subarray(start * INDEX_ROW_LENGTH, end * INDEX_ROW_LENGTH);

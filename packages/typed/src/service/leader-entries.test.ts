@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A note comes later than the entry that asks for it, so anything can happen between the two. See ADR 262. */
+/** A leader entry comes later than the entry that asks for it, so anything can happen between the two. See ADR 262. */
 
 import { DISK_LOW } from '@aeron/cluster/consensus/disk-levels';
 import { defineService } from '@aeron/services/definition/service-definition';
@@ -33,38 +33,42 @@ function start() {
 it('the entry of a publish assigns its message, and the members store no payload for that', () => {
   const { service, publish } = start();
   const worker = service.connect(MEMBER);
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   worker.call(...valid('aeron.join'));
   worker.call(...valid('aeron.take'));
   expect(worker.attempt(...valid('aeron.receive'))).toBeUndefined();
   publish(Buffer.from('a secret value'));
   const [{ outcome } = {}] = worker.lateAnswers;
-  expect([outcome, service.notes]).toMatchObject([{ result: { leased: { offsets: [0] } } }, []]);
+  expect([outcome, service.leaderEntries]).toMatchObject([{ result: { leased: { offsets: [0] } } }, []]);
   // The next leader is asked again, and has the same answer.
   expect(worker.attempt(...valid('aeron.receive'))).toEqual(outcome);
   expect(Buffer.concat([...service.state.snapshot()]).includes('a secret value')).toBe(false);
 });
 
-it('a consumer that keeps up needs no note', () => {
+it('a consumer that keeps up needs no leader entry', () => {
   const { service, client, publish, take } = start();
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   client.call(...valid('aeron.join'));
   publish(Buffer.from('new'));
-  expect([take().messages.length, service.notes]).toEqual([1, []]);
+  expect([take().messages.length, service.leaderEntries]).toEqual([1, []]);
 });
 
-it('the empty note of a follower asks again, and the longest message becomes a dead letter in parts', () => {
+it('the empty leader entry of a follower asks again, and the longest message becomes a dead letter in parts', () => {
   const { service, client, publish, take, read } = start();
   const value = Buffer.from(range(480_000).map((index) => index % 251));
   publish(value);
   client.call(...valid('aeron.join'));
   const failed = take().messages;
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   take({ failed });
-  for (let note = service.notes.shift(); note !== undefined; note = service.notes.shift()) {
-    expect(note.length).toBeLessThanOrEqual(16_352);
+  for (
+    let leaderEntry = service.leaderEntries.shift();
+    leaderEntry !== undefined;
+    leaderEntry = service.leaderEntries.shift()
+  ) {
+    expect(leaderEntry.length).toBeLessThanOrEqual(16_352);
     service.isLeader = !service.isLeader;
-    service.apply(undefined, decode(note));
+    service.apply(undefined, decode(leaderEntry));
   }
   service.isLeader = true;
   expect(read({ topic: 'orders/billing/dead' }).runs.map(({ records }) => valueIn(records).equals(value))).toEqual([
@@ -72,59 +76,68 @@ it('the empty note of a follower asks again, and the longest message becomes a d
   ]);
 });
 
-it.each([0, 3, 8])('a backlog comes in eight notes at once, of which %i reach the log before a failover', (count) => {
-  const { service, client, take } = start();
-  const record = encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(0), isPacked: false });
-  range(6).forEach(
-    () => void client.call(...valid('aeron.publish', { records: Buffer.concat(Array(1000).fill(record)) })),
-  );
-  service.holdsNotes = true;
-  const [ofLeader = [], ofFollower = []] = [true, false].map((isLeader) => {
-    service.isLeader = isLeader;
-    client.call(...valid('aeron.dropConsumer'));
-    service.logNotes();
-    client.call(...valid('aeron.join'));
-    return [...service.notes];
-  });
-  expect([ofLeader.length, ofFollower.length]).toEqual([8, 8]);
-  expect(Math.max(...ofLeader.map(({ length }) => length))).toBeLessThanOrEqual(16_352);
-  service.isLeader = true;
-  service.notes.splice(0, count, ...ofLeader.slice(0, count));
-  service.logNotes();
-  expect(range(3).flatMap(() => take({ count: 2000 }).messages.map(({ offset }) => offset))).toEqual(range(6000));
-});
+it.each([0, 3, 8])(
+  'a backlog comes in eight leader entries at once, of which %i reach the log before a failover',
+  (count) => {
+    const { service, client, take } = start();
+    const record = encodeRecord({
+      key: undefined,
+      id: undefined,
+      headers: {},
+      value: Buffer.alloc(0),
+      isPacked: false,
+    });
+    range(6).forEach(
+      () => void client.call(...valid('aeron.publish', { records: Buffer.concat(Array(1000).fill(record)) })),
+    );
+    service.holdsLeaderEntries = true;
+    const [ofLeader = [], ofFollower = []] = [true, false].map((isLeader) => {
+      service.isLeader = isLeader;
+      client.call(...valid('aeron.dropConsumer'));
+      service.logLeaderEntries();
+      client.call(...valid('aeron.join'));
+      return [...service.leaderEntries];
+    });
+    expect([ofLeader.length, ofFollower.length]).toEqual([8, 8]);
+    expect(Math.max(...ofLeader.map(({ length }) => length))).toBeLessThanOrEqual(16_352);
+    service.isLeader = true;
+    service.leaderEntries.splice(0, count, ...ofLeader.slice(0, count));
+    service.logLeaderEntries();
+    expect(range(3).flatMap(() => take({ count: 2000 }).messages.map(({ offset }) => offset))).toEqual(range(6000));
+  },
+);
 
-it('a note about a topic that was made anew is not used', () => {
+it('a leader entry about a topic that was made anew is not used', () => {
   const { service, client, publish, take } = start();
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   ['a', 'b'].forEach((key) => void publish(Buffer.from('old'), key));
   client.call(...valid('aeron.join'));
   client.call(...valid('aeron.delete'));
   client.call(...valid('aeron.create'));
   ['a', 'a'].forEach((key) => void publish(Buffer.from('new'), key));
   client.call(...valid('aeron.join'));
-  service.logNotes();
+  service.logLeaderEntries();
   expect(take({ count: 2 }).messages.map(({ offset }) => offset)).toEqual([0]);
 });
 
-it('the many consumers of one owner do not delay the note for another', () => {
+it('the many consumers of one owner do not delay the leader entry for another', () => {
   const { service, client, publish, take } = start();
   publish(Buffer.from('old'));
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   range(50).forEach((index) => void client.call(...valid('aeron.join', { consumer: `c${index}` })));
   service.connect({ ...MEMBER, name: 'ann' }).call(...valid('aeron.join'));
-  expect(service.notes).toHaveLength(5);
-  service.logNotes();
+  expect(service.leaderEntries).toHaveLength(5);
+  service.logLeaderEntries();
   expect(range(50).flatMap((index) => take({ consumer: `c${index}` }).messages)).toHaveLength(50);
 });
 
-it('at a low disk, a short command causes only a short note', () => {
+it('at a low disk, a short command causes only a short leader entry', () => {
   const { service, client, publish } = start();
   range(500).forEach(() => void publish(Buffer.from('old')));
   service.state.scalars.diskLevel = DISK_LOW;
-  service.holdsNotes = true;
+  service.holdsLeaderEntries = true;
   client.call(...valid('aeron.join'));
-  expect(Buffer.concat(service.notes).length).toBeLessThan(1500);
+  expect(Buffer.concat(service.leaderEntries).length).toBeLessThan(1500);
 });
 
 it('whatever is damaged, verify names exactly the unreadable messages, and all others serve after their loss', () => {

@@ -23,8 +23,8 @@ export interface WorkerWait {
   readonly knowsLimit: boolean;
 }
 
-/** A quick test that reads no file. It is true whenever `newsOf` has something. */
-export function mayHaveNews(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
+/** A quick test that reads no file. It is true whenever `workerAnswerOf` has something. */
+export function mayHaveAnswer(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
   const { deliveries } = consumer;
   const instance = deliveries.workers.find(wait.instance, wait.caller);
   return (
@@ -39,7 +39,7 @@ export function mayHaveNews(topics: Topics, consumer: SharedConsumer, wait: Work
  * @returns undefined if there is nothing to tell.
  * @throws Rejection MESSAGES_GONE, and what `requireBatchAt` and the filter throw.
  */
-export function newsOf(
+export function workerAnswerOf(
   topics: Topics,
   consumer: SharedConsumer,
   wait: WorkerWait,
@@ -47,12 +47,12 @@ export function newsOf(
 ): Received | undefined {
   const { workers } = consumer.deliveries;
   const instance = workers.find(wait.instance, wait.caller);
-  const news = { leased: null, isUnknown: instance === undefined, isAtLimit: consumer.isAtLimit };
+  const received = { leased: null, isUnknown: instance === undefined, isAtLimit: consumer.isAtLimit };
   if (instance?.unreceived !== undefined && instance.unreceived.number !== wait.received) {
-    return { ...news, leased: withRecords(topics, consumer, instance.unreceived, session, filter) };
+    return { ...received, leased: withRecords(topics, consumer, instance.unreceived, session, filter) };
   }
   if (instance === undefined || owesTake(topics, consumer, instance, wait, nowMs)) {
-    return news;
+    return received;
   }
   if (!isStuck(topics, consumer, instance)) {
     return undefined;
@@ -62,12 +62,13 @@ export function newsOf(
     rejectGone(topic, `offset=${messageIndex.offset}`, consumer.name);
   }
   if (!isStored(topic, messageIndex.offset)) {
-    return news;
+    return received;
   }
-  // A take asks for the note again. Damage ends the worker only when all that is before it is done.
+  // A take asks for the leader entry again. Damage ends the worker only when all that is before it is done.
   const reader = topics.readerOf(topic);
   return (
-    (workers.heldCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) && news
+    (workers.heldCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&
+    received
   );
 }
 
@@ -91,13 +92,17 @@ function owesTake(
   return hasDue(deliveries, instance, nowMs) || (hasUnseen && ownerUsage.roomLengthOf(consumer) >= ROW_LENGTH);
 }
 
-/** Whether the worker has room, but the next message is deleted, or no note about it is on its way. */
-function isStuck({ notes }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
+/** Whether the worker has room, but the next message is deleted, or no leader entry about it is on its way. */
+function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
-  const lacksNote = (): boolean =>
-    messageIndex.count === 0 && messageIndex.offset < endOffset && !notes.has(subjectOf(consumer));
-  return workers.open.has(instance) && !scalars.isReset && (messageIndex.offset < topic.log.firstOffset || lacksNote());
+  const needsLeaderEntry = (): boolean =>
+    messageIndex.count === 0 && messageIndex.offset < endOffset && !leaderEntries.has(subjectOf(consumer));
+  return (
+    workers.open.has(instance) &&
+    !scalars.isReset &&
+    (messageIndex.offset < topic.log.firstOffset || needsLeaderEntry())
+  );
 }
 
 /** Adds the records to a lease that the members have agreed on. It ends before a message that it can't read or send. */

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The topics and the shared consumers that wait for a leader entry. See ADR 262. */
+
+/** Each owner has a queue, and only this many of its leader entries are on their way. So no owner delays another. */
+const ASKED_COUNT = 4;
+
+/** What a leader entry is about. It may have been deleted by the time of the leader entry. */
+export interface LeaderEntrySubject {
+  readonly owner: string;
+  readonly topic: string;
+  /** Null if the leader entry is about retention. */
+  readonly consumer: string | null;
+}
+
+export class LeaderEntryQueue {
+  /** The subjects for which the present entry has to offer a leader entry. */
+  readonly due: LeaderEntrySubject[] = [];
+  readonly #byOwner = new Map<string, Map<string, LeaderEntrySubject>>();
+
+  all(): LeaderEntrySubject[] {
+    return [...this.#byOwner.values()].flatMap((queue) => [...queue.values()]);
+  }
+
+  has(subject: LeaderEntrySubject): boolean {
+    return this.#byOwner.get(subject.owner)?.has(keyOf(subject)) === true;
+  }
+
+  ask(subject: LeaderEntrySubject): void {
+    if (!this.has(subject) && this.add(subject) <= ASKED_COUNT) {
+      this.due.push(subject);
+    }
+  }
+
+  /**
+   * Adds a subject of a snapshot, whose leader entry the consensus module has if it was due.
+   * @returns its place, from 1 on.
+   */
+  add(subject: LeaderEntrySubject): number {
+    const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();
+    this.#byOwner.set(subject.owner, queue.set(keyOf(subject), subject));
+    return queue.size;
+  }
+
+  /** The leader entry has come, so the next subject of its owner gets a turn, unless this one keeps it. */
+  onLeaderEntry(subject: LeaderEntrySubject, keepsTurn: boolean): void {
+    if (keepsTurn) {
+      this.due.push(subject);
+      return;
+    }
+    const queue = this.#byOwner.get(subject.owner);
+    if (queue?.delete(keyOf(subject)) !== true) {
+      return;
+    }
+    if (queue.size === 0) {
+      this.#byOwner.delete(subject.owner);
+    }
+    let count = 0;
+    for (const each of queue.values()) {
+      if (++count === ASKED_COUNT) {
+        this.due.push(each);
+        return;
+      }
+    }
+  }
+}
+
+function keyOf({ topic, consumer }: LeaderEntrySubject): string {
+  return `${topic} ${consumer ?? ''}`;
+}
