@@ -89,7 +89,7 @@ it('a power cut at any point of a repair in a running member harms no other piec
       await cluster.recover();
       expect(site.holes(node, 'a')).toMatch(/^(10000-20000)?,?(40000-50000)?$/);
       await cluster.until(() => site.holes(node, 'a') === '');
-      await cluster.until(() => !node.disk.files().some((path) => path.endsWith('.suspect')));
+      await cluster.until(() => !node.disk.files().some((path) => path.endsWith('.unverified')));
     }
   }));
 

@@ -50,14 +50,14 @@ export function confirms(other: ServiceDigest, own: ServiceDigest): boolean {
   return disputeOf(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }
 
-/** Finds a quorum whose members agree with each other, and differ from `suspect`. */
+/** Finds a quorum whose members agree with each other, and differ from `checked`. */
 export function findMajorityAgainst<Digest extends ServiceDigest>(
-  suspect: Digest,
+  checked: Digest,
   all: readonly Digest[],
   quorum: number,
 ): { readonly difference: Difference; readonly majority: readonly Digest[] } | undefined {
   for (const witness of all) {
-    const difference = differenceOf(suspect, witness);
+    const difference = differenceOf(checked, witness);
     if (difference !== undefined) {
       const majority = all.filter(
         (each) => each[difference] === witness[difference] && differenceOf(each, witness) === undefined,

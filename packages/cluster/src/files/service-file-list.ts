@@ -3,7 +3,7 @@
  * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See ADR 237.
  *
  *     service-files/SERVICE_ID/NAME.dat       the pieces
- *                              NAME.suspect   it may be damaged, so a start verifies it
+ *                              NAME.unverified it may be damaged, so a start verifies it
  *                              NAME.needed    the service can't go on without a damaged piece of it
  *                              reported       where other members have found damage in these files
  */
@@ -27,7 +27,7 @@ export interface LackingFile extends FoundDamage {
   readonly file: ListedFile;
 }
 
-type FileKind = 'dat' | 'suspect' | 'needed';
+type FileKind = 'dat' | 'unverified' | 'needed';
 
 const NAME = /^[\w.-]{1,100}$/;
 const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
@@ -63,9 +63,9 @@ export function filePath(directory: string, name: string, kind: FileKind = 'dat'
 
 /** The names for which the directory has a file of each kind. */
 export function namesOnDisk(files: Files, directory: string): Record<FileKind, Set<string>> {
-  const names = { dat: new Set<string>(), suspect: new Set<string>(), needed: new Set<string>() };
+  const names = { dat: new Set<string>(), unverified: new Set<string>(), needed: new Set<string>() };
   for (const stored of files.kind(directory) === 'directory' ? files.list(directory) : []) {
-    const [, stem = '', kind] = /^(.+)\.(dat|suspect|needed)$/.exec(stored) ?? [];
+    const [, stem = '', kind] = /^(.+)\.(dat|unverified|needed)$/.exec(stored) ?? [];
     const name = nameOfStem(stem);
     if (isFileName(name)) {
       names[kind as FileKind].add(name);
@@ -158,13 +158,13 @@ export function foundText({ damaged, problem }: FoundDamage): string {
   return `${problem}: ${rangesText(damaged)}`;
 }
 
-/** Compares a directory with a snapshot that has counted there. It reads only files that are suspect or short. */
+/** Compares a directory with a snapshot that has counted there. It reads only files that are unverified or short. */
 export function* findLacking(files: Files, directory: string, listed: readonly ListedFile[]): Task<LackingFile[]> {
   const lacking: LackingFile[] = [];
   const names = listed.length === 0 ? undefined : namesOnDisk(files, directory);
   for (const [index, file] of listed.entries()) {
     const length = names?.dat.has(file.name) ? files.length(filePath(directory, file.name)) : 0;
-    if (length < file.length || names?.suspect.has(file.name)) {
+    if (length < file.length || names?.unverified.has(file.name)) {
       const found = yield* inspectFile(files, directory, file);
       if (found.damaged.length > 0) {
         lacking.push({ file, ...found });

@@ -24,7 +24,7 @@ export interface CopiedFiles {
   readonly fileCount: number;
   /** The bytes that have come from the sources. */
   readonly length: number;
-  /** The files with pieces that no source has delivered. They are marked as suspect. */
+  /** The files with pieces that no source has delivered. They are marked as unverified. */
   readonly incomplete: readonly (Target & Mended)[];
 }
 
@@ -42,7 +42,7 @@ export class FileCopier {
 
   /**
    * @param known the lists of snapshots that count in this directory. Their bytes are not read again, unless they are
-   * suspect.
+   * unverified.
    */
   constructor(platform: Pick<Platform, 'clock' | 'files'>, clusterDirectory: string, known: FileLists = []) {
     this.#platform = platform;
@@ -119,7 +119,7 @@ export class FileCopier {
     const { damaged } = yield* inspectFile(files, directory, file, neededStretches(file, trusted));
     if (damaged.length > 0 && pool.sources.length > 0) {
       // Without the mark, a crash could leave a file of the right length with holes that only the scrub finds.
-      markFile(files, directory, file.name, 'suspect');
+      markFile(files, directory, file.name, 'unverified');
       yield* synced(files.startDirectorySync(directory));
     }
     const onBadSector = (): void => void this.#known.delete(path);
@@ -133,7 +133,7 @@ export class FileCopier {
     if (mended.missing.length === 0) {
       this.#known.set(path, file);
       if (pool.sources.length > 0) {
-        deleteIfPresent(files, filePath(directory, file.name, 'suspect'));
+        deleteIfPresent(files, filePath(directory, file.name, 'unverified'));
       }
     }
     return mended;
@@ -146,7 +146,7 @@ export class FileCopier {
     const isTrusted =
       known !== undefined &&
       (known.length < file.length || (known.length === file.length && known.checksum === file.checksum)) &&
-      files.kind(filePath(directory, file.name, 'suspect')) === 'none' &&
+      files.kind(filePath(directory, file.name, 'unverified')) === 'none' &&
       files.kind(path) === 'file' &&
       files.length(path) >= known.length;
     return isTrusted ? known : NO_PREFIX;

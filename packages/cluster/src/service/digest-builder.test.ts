@@ -64,8 +64,8 @@ it.each<[Partial<ServiceDigest>, Partial<ServiceDigest>, string | undefined]>([
   [{ answerHash: 1, appVersion: 2 }, {}, 'answerHash'],
   [{ actionHash: 1 }, { snapshotHash: 1 }, undefined],
 ])('a member with %j, beside one with %j and a usual one, is outvoted by %s', (own, second, expected) => {
-  const suspect = { ...base, ...own };
-  expect(findMajorityAgainst(suspect, [suspect, { ...base, ...second }, base], 2)?.difference).toBe(expected);
+  const checked = { ...base, ...own };
+  expect(findMajorityAgainst(checked, [checked, { ...base, ...second }, base], 2)?.difference).toBe(expected);
 });
 
 it('a snapshot that has failed confirms no other', () => {

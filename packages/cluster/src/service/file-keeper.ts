@@ -114,9 +114,9 @@ export class FileKeeper {
       }
     }
     const lackingNames = new Set(lacking.map(({ file }) => file.name));
-    for (const kind of ['suspect', 'needed'] as const) {
+    for (const kind of ['unverified', 'needed'] as const) {
       for (const name of names[kind]) {
-        // An older snapshot may name a suspect file that this one does not.
+        // An older snapshot may name an unverified file that this one does not.
         if (kind === 'needed' || !(names.dat.has(name) || lackingNames.has(name))) {
           deleteIfPresent(files, filePath(directory, name, kind));
         }
@@ -269,7 +269,7 @@ export class FileKeeper {
     }
     try {
       this.store.remove(name);
-      deleteIfPresent(platform.files, filePath(directory, name, 'suspect'));
+      deleteIfPresent(platform.files, filePath(directory, name, 'unverified'));
       return 1;
     } catch (error) {
       this.#reportOnce(`a deleted file stays on the disk; the member tries again: ${toError(error).message}`);

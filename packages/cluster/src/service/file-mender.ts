@@ -2,7 +2,7 @@
 /**
  * Knows the damage in the files of a service, and repairs it while the service runs. See ADR 261.
  *
- *     suspected ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
+ *     reported  ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
  *                        ▲───────────────────────────────────────────────────────────────────────────────────┘
  */
 import { RewriteRequestFlyweight } from '@aeron/codecs/cluster';
@@ -60,7 +60,7 @@ interface FileMenderDependencies {
   readonly onError: ErrorHandler;
 }
 
-class SuspectFile {
+class UnverifiedFile {
   readonly file: StoredFile;
   /** Whether there may be more damage than `damaged` has. */
   needsCheck = true;
@@ -99,7 +99,7 @@ export class FileMender implements DamageListener {
   /** When the next round begins. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #dependencies: FileMenderDependencies;
-  readonly #suspects = new Map<string, SuspectFile>();
+  readonly #unverifiedFiles = new Map<string, UnverifiedFile>();
   #round: Task<void> | undefined;
 
   constructor(dependencies: FileMenderDependencies) {
@@ -111,40 +111,40 @@ export class FileMender implements DamageListener {
   }
 
   damageAt(name: string, position: number): FileDamage | undefined {
-    const suspect = this.#suspects.get(name);
+    const unverified = this.#unverifiedFiles.get(name);
     // A caller sees damage that touches as one stretch, and may give up all of it. So the answer is about all of it.
     const stretch =
-      suspect && rangeAt(suspect.scanned.reduce<readonly ByteRange[]>(withRange, suspect.damaged), position);
+      unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(withRange, unverified.damaged), position);
     if (
-      suspect === undefined ||
+      unverified === undefined ||
       stretch === undefined ||
-      !this.#isLive(suspect) ||
-      rangeAt(suspect.file.givenUp, position) !== undefined
+      !this.#isLive(unverified) ||
+      rangeAt(unverified.file.givenUp, position) !== undefined
     ) {
       return undefined;
     }
-    const awaitsLog = suspect.askedEnd !== undefined && stretch.to > suspect.unwritableEnd;
-    if (partsOutside(stretch, suspect.tried).length === 0 && !awaitsLog) {
+    const awaitsLog = unverified.askedEnd !== undefined && stretch.to > unverified.unwritableEnd;
+    if (partsOutside(stretch, unverified.tried).length === 0 && !awaitsLog) {
       return {
         isRepairing: false,
-        mayHaveCopy: suspect.mayHaveCopy,
-        problem: `${suspect.problem}; ${suspect.answers}`,
+        mayHaveCopy: unverified.mayHaveCopy,
+        problem: `${unverified.problem}; ${unverified.answers}`,
       };
     }
-    const isRepairing = this.#dependencies.platform.clock.nanoTime() < suspect.foundNs + FIRST_ATTEMPT_LIMIT_NS;
+    const isRepairing = this.#dependencies.platform.clock.nanoTime() < unverified.foundNs + FIRST_ATTEMPT_LIMIT_NS;
     return {
       isRepairing,
       mayHaveCopy: true,
-      problem: `${suspect.problem}; the search for an intact copy has not ended yet`,
+      problem: `${unverified.problem}; the search for an intact copy has not ended yet`,
     };
   }
 
   foreignRanges(name: string): readonly ByteRange[] {
-    return this.#suspects.get(name)?.damaged.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
+    return this.#unverifiedFiles.get(name)?.damaged.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
   }
 
   onScanned(name: string, pieces: readonly FilePiece[]): void {
-    const known = this.#suspects.get(name);
+    const known = this.#unverifiedFiles.get(name);
     for (const { position: from, end: to, bytes } of pieces) {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
@@ -156,44 +156,44 @@ export class FileMender implements DamageListener {
 
   /** Begins a repair, unless all of the damage is known. */
   onFound(name: string, ranges: readonly ByteRange[]): void {
-    const known = this.#suspects.get(name);
+    const known = this.#unverifiedFiles.get(name);
     if (known?.isOnlyReported && ranges.length > 0) {
       known.isOnlyReported = false;
       this.askAgain(name);
     }
     for (const range of outside(outside(ranges, known?.damaged ?? []), known?.scanned ?? [])) {
-      const suspect = this.#suspect(name);
-      suspect.scanned = withRange(suspect.scanned, range);
+      const unverified = this.#scheduleCheck(name);
+      unverified.scanned = withRange(unverified.scanned, range);
     }
   }
 
   /** Verifies a file of which another member or a backup says that it is damaged. */
   onReported(name: string): void {
-    const isNew = !this.#suspects.has(name);
-    this.#suspect(name).isOnlyReported ||= isNew;
+    const isNew = !this.#unverifiedFiles.has(name);
+    this.#scheduleCheck(name).isOnlyReported ||= isNew;
   }
 
   /** Takes what the start of the member could not repair. */
   onLoaded({ file, damaged, problem }: LackingFile): void {
     const info = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
-    Object.assign(this.#suspect(file.name), info);
-    this.#mark(file.name, 'suspect');
+    Object.assign(this.#scheduleCheck(file.name), info);
+    this.#mark(file.name, 'unverified');
   }
 
   askAgain(name: string): void {
-    const suspect = this.#suspects.get(name);
-    if (suspect !== undefined) {
-      suspect.mustAskAgain = true;
-      suspect.tried = NO_RANGES;
-      suspect.foundNs = this.#dependencies.platform.clock.nanoTime();
-      this.#retryNow(suspect);
+    const unverified = this.#unverifiedFiles.get(name);
+    if (unverified !== undefined) {
+      unverified.mustAskAgain = true;
+      unverified.tried = NO_RANGES;
+      unverified.foundNs = this.#dependencies.platform.clock.nanoTime();
+      this.#retryNow(unverified);
     }
   }
 
   onGivenUp(name: string): void {
-    const suspect = this.#suspects.get(name);
-    if (suspect !== undefined) {
-      this.#retryNow(suspect);
+    const unverified = this.#unverifiedFiles.get(name);
+    if (unverified !== undefined) {
+      this.#retryNow(unverified);
     }
   }
 
@@ -201,11 +201,11 @@ export class FileMender implements DamageListener {
     const { config, state, store, tap } = this.#dependencies;
     const problem = `the service needs a piece that is not intact: position=${position}`;
     const text = fileDamageText(store.directory, name, problem);
-    const isNew = rangeAt(this.#suspects.get(name)?.loaded ?? [], position) === undefined;
+    const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
     const canWait = voters.some(({ id }) => id !== state.members?.memberId);
     tap.termination ??=
-      this.#mark(name, 'suspect') && (isNew || (canWait && this.#mark(name, 'needed')))
+      this.#mark(name, 'unverified') && (isNew || (canWait && this.#mark(name, 'needed')))
         ? restartRequest(text)
         : new AgentTerminationError(`${text}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`);
     throw tap.termination;
@@ -215,27 +215,27 @@ export class FileMender implements DamageListener {
   onLostWrites(name: string, problem: string): never {
     const { store, tap } = this.#dependencies;
     tap.termination ??= restartRequest(fileDamageText(store.directory, name, problem));
-    this.#mark(name, 'suspect');
+    this.#mark(name, 'unverified');
     throw tap.termination;
   }
 
   onRewriteRefusal({ serviceId, name }: { readonly serviceId: number; readonly name: string }): void {
-    const suspect = this.#suspects.get(name);
-    if (serviceId === this.#dependencies.config.serviceId && suspect?.askedEnd !== undefined) {
-      suspect.unwritableEnd = suspect.askedEnd;
-      suspect.askedEnd = undefined;
-      this.#onLeft(suspect);
+    const unverified = this.#unverifiedFiles.get(name);
+    if (serviceId === this.#dependencies.config.serviceId && unverified?.askedEnd !== undefined) {
+      unverified.unwritableEnd = unverified.askedEnd;
+      unverified.askedEnd = undefined;
+      this.#onLeft(unverified);
     }
   }
 
   /** @returns the work count. */
   poll(nowNs: number): number {
     const { state, store } = this.#dependencies;
-    if (store.suspects.size > 0) {
-      for (const { name } of [...store.suspects].filter((file) => this.#isLive({ file }))) {
-        this.#suspect(name);
+    if (store.unverifiedFiles.size > 0) {
+      for (const { name } of [...store.unverifiedFiles].filter((file) => this.#isLive({ file }))) {
+        this.#scheduleCheck(name);
       }
-      store.suspects.clear();
+      store.unverifiedFiles.clear();
     }
     // Our consensus module names the other members before the service joins the log.
     if (nowNs >= this.dueNs && (state.members !== undefined || state.memberId >= 0)) {
@@ -252,19 +252,19 @@ export class FileMender implements DamageListener {
     this.#round?.return();
   }
 
-  #suspect(name: string): SuspectFile {
+  #scheduleCheck(name: string): UnverifiedFile {
     const { platform, store } = this.#dependencies;
-    const suspect = this.#suspects.get(name) ?? new SuspectFile(store.live.get(name) as StoredFile);
-    this.#suspects.set(name, suspect);
-    suspect.needsCheck = true;
-    suspect.foundNs = platform.clock.nanoTime();
-    suspect.pauseNs = SHORTEST_PAUSE_NS;
-    this.#retryNow(suspect);
-    return suspect;
+    const unverified = this.#unverifiedFiles.get(name) ?? new UnverifiedFile(store.live.get(name) as StoredFile);
+    this.#unverifiedFiles.set(name, unverified);
+    unverified.needsCheck = true;
+    unverified.foundNs = platform.clock.nanoTime();
+    unverified.pauseNs = SHORTEST_PAUSE_NS;
+    this.#retryNow(unverified);
+    return unverified;
   }
 
-  #retryNow(suspect: SuspectFile): void {
-    suspect.retryAtNs = this.dueNs = Number.NEGATIVE_INFINITY;
+  #retryNow(unverified: UnverifiedFile): void {
+    unverified.retryAtNs = this.dueNs = Number.NEGATIVE_INFINITY;
   }
 
   #isLive({ file }: { readonly file: StoredFile }): boolean {
@@ -277,14 +277,14 @@ export class FileMender implements DamageListener {
     const pool = new SourcePool(platform.clock, this.archives.map(openSource), CONNECT_LIMIT_NS);
     try {
       for (;;) {
-        const all = [...this.#suspects.values()];
+        const all = [...this.#unverifiedFiles.values()];
         const due = all.filter(({ needsCheck, retryAtNs }) => needsCheck || retryAtNs <= startNs);
-        const suspect = due.find(({ scanned }) => scanned.length > 0) ?? due[0];
-        if (suspect === undefined) {
+        const unverified = due.find(({ scanned }) => scanned.length > 0) ?? due[0];
+        if (unverified === undefined) {
           this.dueNs = all.reduce((dueNs, { retryAtNs }) => Math.min(dueNs, retryAtNs), Number.POSITIVE_INFINITY);
           return;
         }
-        yield* this.#whileLive(suspect, polling(pool, this.#attempt(suspect, pool)));
+        yield* this.#whileLive(unverified, polling(pool, this.#attempt(unverified, pool)));
         this.#count();
         yield DISK_STEP;
       }
@@ -294,111 +294,111 @@ export class FileMender implements DamageListener {
   }
 
   /** A write would bring a deleted file back. */
-  *#whileLive(suspect: SuspectFile, task: Task<void>): Task<void> {
-    while (this.#isLive(suspect)) {
+  *#whileLive(unverified: UnverifiedFile, task: Task<void>): Task<void> {
+    while (this.#isLive(unverified)) {
       const step = task.next();
       if (step.done === true) {
         return;
       }
       yield step.value;
     }
-    this.#suspects.delete(suspect.file.name);
+    this.#unverifiedFiles.delete(unverified.file.name);
   }
 
-  *#attempt(suspect: SuspectFile, pool: SourcePool): Task<void> {
+  *#attempt(unverified: UnverifiedFile, pool: SourcePool): Task<void> {
     const { config, platform, store } = this.#dependencies;
-    const { file } = suspect;
-    const isRetry = !suspect.needsCheck;
-    suspect.mustAskAgain = false;
-    yield* this.#check(suspect);
+    const { file } = unverified;
+    const isRetry = !unverified.needsCheck;
+    unverified.mustAskAgain = false;
+    yield* this.#check(unverified);
     try {
       const { serviceId } = config;
       const target = { files: platform.files, directory: store.directory, serviceId, file: file.written, isRetry };
-      const { problems, writtenLength } = yield* mendFile(pool, target, suspect.damaged);
+      const { problems, writtenLength } = yield* mendFile(pool, target, unverified.damaged);
       if (writtenLength > 0) {
-        yield* this.#check(suspect, true);
+        yield* this.#check(unverified, true);
       }
       const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
-      suspect.answers = problemsText(problems) || otherwise;
-      suspect.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasAnswered(source));
+      unverified.answers = problemsText(problems) || otherwise;
+      unverified.mayHaveCopy = pool.sources.some((source) => !problems.has(source) || !pool.hasAnswered(source));
     } catch (error) {
-      suspect.mayHaveCopy = true;
-      suspect.answers = `the disk does not take the repair: ${toError(error).message}`;
+      unverified.mayHaveCopy = true;
+      unverified.answers = `the disk does not take the repair: ${toError(error).message}`;
     }
-    suspect.damaged = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
-    if (suspect.mustAskAgain) {
+    unverified.damaged = unverified.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    if (unverified.mustAskAgain) {
       return; // it is still due
     }
-    suspect.tried = suspect.damaged;
-    suspect.retryAtNs = platform.clock.nanoTime() + suspect.pauseNs;
-    suspect.pauseNs = Math.min(2 * suspect.pauseNs, LONGEST_PAUSE_NS);
-    if (suspect.damaged.length > 0) {
-      this.#onLeft(suspect);
-    } else if (!suspect.needsCheck) {
-      this.#onWhole(suspect);
+    unverified.tried = unverified.damaged;
+    unverified.retryAtNs = platform.clock.nanoTime() + unverified.pauseNs;
+    unverified.pauseNs = Math.min(2 * unverified.pauseNs, LONGEST_PAUSE_NS);
+    if (unverified.damaged.length > 0) {
+      this.#onLeft(unverified);
+    } else if (!unverified.needsCheck) {
+      this.#onWhole(unverified);
     }
   }
 
   /** Reads the whole file if there is a new suspicion, and otherwise the known damage. */
-  *#check(suspect: SuspectFile, isOnlyKnown = !suspect.needsCheck): Task<void> {
+  *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
-    const { file, scanned } = suspect;
-    const known = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
-    suspect.needsCheck &&= isOnlyKnown;
+    const { file, scanned } = unverified;
+    const known = unverified.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    unverified.needsCheck &&= isOnlyKnown;
     const found = yield* inspectFile(platform.files, store.directory, file.written, isOnlyKnown ? known : undefined);
     store.release(file);
-    suspect.damaged = found.damaged;
-    suspect.problem = found.problem;
-    suspect.scanned = isOnlyKnown ? suspect.scanned : outside(suspect.scanned, scanned);
+    unverified.damaged = found.damaged;
+    unverified.problem = found.problem;
+    unverified.scanned = isOnlyKnown ? unverified.scanned : outside(unverified.scanned, scanned);
     this.#count();
-    if (outside(found.damaged, suspect.reported).length > 0) {
-      suspect.reported = found.damaged.reduce(withRange, suspect.reported);
-      this.#mark(file.name, 'suspect');
+    if (outside(found.damaged, unverified.reported).length > 0) {
+      unverified.reported = found.damaged.reduce(withRange, unverified.reported);
+      this.#mark(file.name, 'unverified');
       const text = `${fileDamageText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
     }
   }
 
-  #onLeft(suspect: SuspectFile): void {
+  #onLeft(unverified: UnverifiedFile): void {
     const { config, link, onError, store } = this.#dependencies;
-    const { name } = suspect.file;
-    const end = suspect.tried.at(-1)?.to;
-    if (end === undefined || suspect.askedEnd !== undefined || suspect.isOnlyReported) {
+    const { name } = unverified.file;
+    const end = unverified.tried.at(-1)?.to;
+    if (end === undefined || unverified.askedEnd !== undefined || unverified.isOnlyReported) {
       return;
     }
     // Without the mark, the next start would not know why it was asked for.
-    if (end > suspect.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'suspect')) {
-      suspect.askedEnd = end;
+    if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
+      unverified.askedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
-    } else if (suspect.reportedLoss !== rangesText(suspect.tried)) {
-      suspect.reportedLoss = rangesText(suspect.tried);
-      const details = `path=${filePath(store.directory, name)} ${suspect.reportedLoss}; ${suspect.answers}`;
+    } else if (unverified.reportedLoss !== rangesText(unverified.tried)) {
+      unverified.reportedLoss = rangesText(unverified.tried);
+      const details = `path=${filePath(store.directory, name)} ${unverified.reportedLoss}; ${unverified.answers}`;
       const advice = `The member serves all else, and tries again. ${fileRemedy(config.clusterDirectoryName)}`;
       onError(new AeronError('FILE_ACCESS', `a part of a service's file stays damaged: ${details}. ${advice}`));
     }
   }
 
-  #onWhole({ file, reported }: SuspectFile): void {
+  #onWhole({ file, reported }: UnverifiedFile): void {
     const { notice, onError, platform, store } = this.#dependencies;
     const repaired = outside(reported, file.givenUp);
-    this.#suspects.delete(file.name);
+    this.#unverifiedFiles.delete(file.name);
     if (repaired.length > 0) {
       notice(`a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`);
     }
     try {
-      deleteIfPresent(platform.files, filePath(store.directory, file.name, 'suspect'));
+      deleteIfPresent(platform.files, filePath(store.directory, file.name, 'unverified'));
     } catch (error) {
       onError(toError(error));
     }
   }
 
   #count(): void {
-    const ranges = [...this.#suspects.values()].flatMap(({ damaged }) => damaged);
+    const ranges = [...this.#unverifiedFiles.values()].flatMap(({ damaged }) => damaged);
     this.#dependencies.damagedLength.set(lengthOfRanges(ranges));
   }
 
   /** @returns whether the disk has taken the mark. */
-  #mark(name: string, kind: 'suspect' | 'needed'): boolean {
+  #mark(name: string, kind: 'unverified' | 'needed'): boolean {
     const { onError, platform, store } = this.#dependencies;
     try {
       markFile(platform.files, store.directory, name, kind);

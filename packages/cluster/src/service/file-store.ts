@@ -66,7 +66,7 @@ export class FileStore {
   /** The files that are deleted but may be on the disk, and the log position from which no snapshot names them. */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
   /** The files of which a write has found that the disk has lost a part. The owner takes them out. */
-  readonly suspects = new Set<StoredFile>();
+  readonly unverifiedFiles = new Set<StoredFile>();
   /** Stays false for a service without files, which then pays nothing for them. */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
@@ -200,11 +200,11 @@ export class FileStore {
     let open = this.#opened(file, true);
     if (isRemoved(this.#files, open)) {
       this.release(file);
-      this.suspects.add(file);
+      this.unverifiedFiles.add(file);
       open = this.#opened(file, true);
     }
     if (open.length() < file.writtenLength) {
-      this.suspects.add(file);
+      this.unverifiedFiles.add(file);
     }
     return open;
   }
@@ -268,7 +268,7 @@ export class FileStore {
       const open = this.openedForWriting(file);
       for (const part of parts) {
         if (writeOverBadSectors(open, position, part)) {
-          this.suspects.add(file);
+          this.unverifiedFiles.add(file);
         }
         position += part.length;
       }

@@ -79,7 +79,7 @@ function* repairFile(
   let left = damaged;
   for (const { pool, needsProof } of groups) {
     if (left.length > 0) {
-      markFile(files, directory, file.name, 'suspect');
+      markFile(files, directory, file.name, 'unverified');
       answers.push(...(yield* mendFile(pool, { ...target, files, needsProof }, left)).problems);
       left = (yield* inspectFile(files, directory, file)).damaged;
     }

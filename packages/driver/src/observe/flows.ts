@@ -88,7 +88,7 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     return undefined;
   }
   const { sender } = publication;
-  const suspects = readers.filter(({ subscriber: { consumed, backlogBytes }, image, driver }) => {
+  const slowReaders = readers.filter(({ subscriber: { consumed, backlogBytes }, image, driver }) => {
     if (sender === null || backlogBytes === 0) {
       return backlogBytes > 0;
     }
@@ -99,7 +99,7 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     return backlogBytes >= (isComparable ? sender.limit - consumed.value : USUAL_RECEIVER_WINDOW) / 2;
   });
   // An untethered subscriber that was left behind has the lowest position, but blocks nobody.
-  return suspects.sort(
+  return slowReaders.sort(
     ({ subscriber: a }, { subscriber: b }) =>
       Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,
   )[0];

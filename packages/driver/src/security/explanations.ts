@@ -10,7 +10,7 @@ const REPEAT_MS = 20_000;
 const PAUSE_MS = 1000;
 /** The most distinct messages that one subject may log. The error log keeps each text for ever. */
 const TEXTS_MAX = 16;
-const SUSPECTS_MAX = 64;
+const WATCHED_PEERS_MAX = 64;
 const SUSPICION_MS = 3000;
 
 const SUBJECTS = {
@@ -33,7 +33,7 @@ const SUBJECTS = {
 
 export type Subject = keyof typeof SUBJECTS;
 
-interface Suspect {
+interface WatchedPeer {
   readonly address: string;
   readonly firstMs: number;
   lastMs: number;
@@ -43,7 +43,7 @@ interface Suspect {
 export class Explanations {
   readonly #onError: (error: Error) => void;
   readonly #subjects = new Map<Subject, { lastMs: number; readonly texts: Map<string, number> }>();
-  readonly #suspects = new Map<string, Suspect>();
+  readonly #watchedPeers = new Map<string, WatchedPeer>();
 
   constructor(onError: (error: Error) => void) {
     this.#onError = onError;
@@ -68,22 +68,22 @@ export class Explanations {
    */
   noteInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
     const name = `${address} ${port}`;
-    const suspect = this.#suspects.get(name);
-    if (suspect !== undefined) {
-      suspect.lastMs = nowMs;
-      suspect.isCleared ||= isForOwnKey;
-    } else if (this.#suspects.size < SUSPECTS_MAX) {
-      this.#suspects.set(name, { address, firstMs: nowMs, lastMs: nowMs, isCleared: isForOwnKey });
+    const watched = this.#watchedPeers.get(name);
+    if (watched !== undefined) {
+      watched.lastMs = nowMs;
+      watched.isCleared ||= isForOwnKey;
+    } else if (this.#watchedPeers.size < WATCHED_PEERS_MAX) {
+      this.#watchedPeers.set(name, { address, firstMs: nowMs, lastMs: nowMs, isCleared: isForOwnKey });
     }
   }
 
   onTick(nowMs: number, own: object): void {
-    if (this.#suspects.size === 0) {
+    if (this.#watchedPeers.size === 0) {
       return;
     }
-    for (const [name, { address, firstMs, lastMs, isCleared }] of this.#suspects) {
+    for (const [name, { address, firstMs, lastMs, isCleared }] of this.#watchedPeers) {
       if (nowMs - firstMs >= SUSPICION_MS) {
-        this.#suspects.delete(name);
+        this.#watchedPeers.delete(name);
         if (!isCleared && lastMs - firstMs >= SUSPICION_MS / 2) {
           this.explain('otherKey', nowMs, `address=${address} ownKey=${own}`);
         }

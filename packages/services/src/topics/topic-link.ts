@@ -136,7 +136,7 @@ export class TopicLink {
     this.report(new AeronError('CLUSTER', text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
   }
 
-  /** The workers of a client share a process. So they try their suspects one at a time. See ADR 269. */
+  /** The workers of a client share a process. So they try their possible poison messages one at a time. See ADR 269. */
   inTrialTurn(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastTrial.then(run);
     this.#lastTrial = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs

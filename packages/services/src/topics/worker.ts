@@ -58,10 +58,10 @@ export class Worker implements WorkerListener, DeliveryHost {
   #next = 0;
   /** It also counts the followers of other messages. */
   #queuedCount = 0;
-  readonly #suspects = new Set<Holding>();
+  readonly #possiblePoisons = new Set<Holding>();
   /** The handlers that have returned a promise, and are not overdue. */
   readonly #running = new Set<Holding>();
-  /** The places that a suspect keeps from the other messages. */
+  /** The places that a possible poison message keeps from the other messages. */
   #reservedCount = 0;
   /** The conditions for which somebody waits. */
   readonly #waits = new Map<() => boolean, () => void>();
@@ -160,8 +160,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       holdings.push(holding);
       hiddenAt += isHidden ? 1 : 0;
       start = isHidden ? start : recordEndOf(records, start);
-      if (holding.repeat?.isSuspect) {
-        this.#suspects.add(holding);
+      if (holding.repeat?.isPossiblePoison) {
+        this.#possiblePoisons.add(holding);
         this.#checkAt(arrivedMs + this.#plan.deadlineMs / 2);
         this.#source.link.inTrialTurn(() => this.#try(holding)).catch((error) => this.onFailure(error));
         continue;
@@ -216,8 +216,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#isScheduled = false;
     if (this.#isStopping) {
       this.#giveBackOlderThan(WITHOUT_END);
-      this.#suspects.forEach((holding) => void this.#calls.giveBack(holding));
-      this.#suspects.clear();
+      this.#possiblePoisons.forEach((holding) => void this.#calls.giveBack(holding));
+      this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
       this.onProgress(); // a handler that is `async` but does not wait has ended by then
       return;
@@ -379,12 +379,12 @@ export class Worker implements WorkerListener, DeliveryHost {
   async #try(holding: Holding): Promise<void> {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#plan;
-    const isQueued = (): boolean => this.#suspects.has(holding);
+    const isQueued = (): boolean => this.#possiblePoisons.has(holding);
     // Nothing else runs beside the last attempt, so no other message can make this one a dead letter.
     this.#reservedCount = holding.isLast ? WITHOUT_END : 1;
     await this.#until(() => !isQueued() || this.#running.size < (holding.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(holding, deadlineMs, true) : undefined;
-    if (this.#suspects.delete(holding)) {
+    if (this.#possiblePoisons.delete(holding)) {
       if (sentMs === undefined || this.#isStopping || holding.coveredMs - link.nowMs() < deadlineMs / 2) {
         this.#calls.giveBack(holding);
       } else {
@@ -393,7 +393,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         await this.#until(() => holding.state !== 'running');
       }
     }
-    // The next suspect may end the process, so this one is reported before.
+    // The next possible poison message may end the process, so this one is reported before.
     this.#reservedCount = 0;
     this.#report();
     this.onProgress();
@@ -428,7 +428,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     let dueMs = this.#giveBackOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
     for (const holding of this.#running) {
       const endMs = Math.max(holding.coveredMs, this.#leaseEndMs);
-      const wasBlocked = nowMs >= holding.deadlineMs + BLOCKED_MS && !holding.repeat?.isSuspect;
+      const wasBlocked = nowMs >= holding.deadlineMs + BLOCKED_MS && !holding.repeat?.isPossiblePoison;
       if (nowMs >= endMs || wasBlocked) {
         this.#loseLease(holding);
       } else if (nowMs >= holding.deadlineMs) {
@@ -438,7 +438,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         dueMs = Math.min(dueMs, endMs, holding.deadlineMs);
       }
     }
-    if (this.#running.size + this.#suspects.size > 0) {
+    if (this.#running.size + this.#possiblePoisons.size > 0) {
       calls.owesTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
       dueMs = Math.min(dueMs, (calls.owesTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
     }

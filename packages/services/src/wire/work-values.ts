@@ -67,7 +67,10 @@ export interface FailedMessage extends LeasedMessage {
 
 export interface ExtendedMessage extends LeasedMessage {
   readonly durationMs: number;
-  /** The worker is about to run this suspect, and no other. If the worker is lost then, the message is charged. */
+  /**
+   * The worker is about to run this possible poison message, and no other. If the worker is lost then, the message is
+   * charged.
+   */
   readonly isTrial: boolean;
 }
 
@@ -110,7 +113,7 @@ export interface Repeat {
   /** Whether one more failure makes it a dead letter. */
   readonly isLast: boolean;
   /** Whether it may have ended the process of a worker. */
-  readonly isSuspect: boolean;
+  readonly isPossiblePoison: boolean;
 }
 
 /** A lease with its records. Each list of numbers has an item for each message, unless it says otherwise. */

@@ -162,12 +162,13 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     returned: [{ lease, ids: unread }],
-    // The answer names those that have gone to others meanwhile. Only a suspect on trial can become a dead letter.
+    // The answer names those that have gone to others meanwhile. Only a possible poison message on trial can become a
+    // dead letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,
       durationMs: leaseMs,
-      isTrial: !!repeats.get(index)?.isSuspect,
+      isTrial: !!repeats.get(index)?.isPossiblePoison,
     })),
   });
   const records = bufferOf(leased.records);

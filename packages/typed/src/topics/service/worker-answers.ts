@@ -3,7 +3,7 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/services/internal';
-import { IS_SENT_BACK, IS_SUSPECT } from '../store/deliveries.ts';
+import { IS_POSSIBLE_POISON, IS_SENT_BACK } from '../store/deliveries.ts';
 import { hasDue } from '../store/hand-out.ts';
 import { NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { maxDeliveriesOf } from '../store/retry-policy.ts';
@@ -159,7 +159,10 @@ function withRecords(
     }
     const repeated = reason[row] === 0 ? undefined : deliveries.reasonOf(row);
     if (repeated !== undefined) {
-      const info = { isLast: failureCount[row] + 1 >= maxDeliveries, isSuspect: (flags[row] & IS_SUSPECT) !== 0 };
+      const info = {
+        isLast: failureCount[row] + 1 >= maxDeliveries,
+        isPossiblePoison: (flags[row] & IS_POSSIBLE_POISON) !== 0,
+      };
       repeats.push({ index, reason: repeated, deliveryCount: deliveryCount[row], ...info });
     }
   }

@@ -2,7 +2,7 @@
 /** Tells the planned waits of a consumer from the others. It changes no state. See ADR 275. */
 import type { ConsumerInfo } from '@aeron/services/internal';
 import { IS_SENT_BACK, WAS_DELAYED } from './deliveries.ts';
-import { DELAYED, HELD, NONE, READY, RETRY, SUSPECT } from './message-table.ts';
+import { DELAYED, HELD, NONE, POSSIBLE_POISON, READY, RETRY } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
@@ -31,7 +31,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
   let retryingCount = 0;
   let delayedCount = 0;
   for (let row = 0; row < table.end; row++) {
-    const isQueued = state[row] === READY || state[row] === RETRY || state[row] === SUSPECT;
+    const isQueued = state[row] === READY || state[row] === RETRY || state[row] === POSSIBLE_POISON;
     if (state[row] === DELAYED) {
       delayedCount += mark[row] > nowMs ? 1 : 0;
     } else if (state[row] === RETRY || (isQueued && mark[row] > nowMs)) {

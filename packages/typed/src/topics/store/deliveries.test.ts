@@ -2,7 +2,7 @@
 import { NO_KEY } from '@aeron/services/wire/records';
 import type { Credit, FailedMessage, RetryPolicy, WorkReport } from '@aeron/services/wire/work-values';
 import fc from 'fast-check';
-import { Deliveries, IS_SUSPECT } from './deliveries.ts';
+import { Deliveries, IS_POSSIBLE_POISON } from './deliveries.ts';
 import { handOut, hasDue, type Supply } from './hand-out.ts';
 import type { Instance } from './workers.ts';
 
@@ -100,13 +100,13 @@ function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) 
       scene.nowMs += durationMs;
       return scene.deliveries.expire(instanceOf(id), circumstances());
     },
-    /** Reason, deliveries and failures, and whether it is a suspect. */
+    /** Reason, deliveries and failures, and whether it may be a poison message. */
     infoOf(id: number): string {
       const { table } = scene.deliveries;
       const row = table.find(id);
       const { deliveryCount, failureCount, flags } = table.columns;
       const details = `${scene.deliveries.reasonOf(row)} ${deliveryCount[row]} ${failureCount[row]}`;
-      return row < 0 ? 'ended' : `${details}${flags[row] & IS_SUSPECT ? ' suspect' : ''}`;
+      return row < 0 ? 'ended' : `${details}${flags[row] & IS_POSSIBLE_POISON ? ' poison?' : ''}`;
     },
     errorOf: (id: number) => scene.deliveries.errorOf(scene.deliveries.table.find(id)),
     waitOf: (id: number): number => scene.deliveries.table.columns.mark[scene.deliveries.table.find(id)] - scene.nowMs,
@@ -310,7 +310,7 @@ describe('a lease', () => {
       5000,
     ]);
     expect([pass(1), extend(1, 1), instanceOf(1).takenMs]).toEqual([14_000, false, null]);
-    expect(range(3).map(infoOf)).toEqual(['undefined 1 0', 'lost 1 0 suspect', 'undefined 1 0']);
+    expect(range(3).map(infoOf)).toEqual(['undefined 1 0', 'lost 1 0 poison?', 'undefined 1 0']);
     expect([pass(4000), pass(11_000), pass(0)]).toEqual([25_000, NEVER, NEVER]);
   });
 
@@ -339,7 +339,7 @@ describe('a lease', () => {
     const { take, deliveries, instanceOf, circumstances, infoOf } = start([A]);
     take().extend(0, 1e9);
     deliveries.evict(instanceOf(1), circumstances());
-    expect([infoOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 suspect', 68]);
+    expect([infoOf(0), deliveries.memoryLength]).toEqual(['lost 1 0 poison?', 68]);
   });
 
   it('forgets the ids that it no longer holds', () => {
@@ -355,7 +355,7 @@ describe('a lease', () => {
 });
 
 describe('a worker that is lost', () => {
-  it('costs no message a failure, except a suspect that it has announced', () => {
+  it('costs no message a failure, except a possible poison message that it has announced', () => {
     const { take, pass, infoOf, dying, waitOf } = start([A, B, 9], { maxDeliveries: 2 });
     expect(take().extend(0, 1, true)).toBe(false);
     for (const count of [1, 2]) {
@@ -363,7 +363,7 @@ describe('a worker that is lost', () => {
       const trial = take();
       expect([trial.ids, take().ids, trial.extend(0, 1, true)]).toEqual([[0], [], true]);
       pass(LEASE_MS);
-      expect([infoOf(0), count === 2 || waitOf(0)]).toEqual([`lost ${count + 1} ${count} suspect`, count === 2 || 100]);
+      expect([infoOf(0), count === 2 || waitOf(0)]).toEqual([`lost ${count + 1} ${count} poison?`, count === 2 || 100]);
       for (const id of count === 1 ? [1, 2] : []) {
         const other = take(2);
         other.done();
@@ -373,16 +373,16 @@ describe('a worker that is lost', () => {
     expect(dying()).toMatchObject([{ id: 0, reason: 'lost', error: '' }]);
   });
 
-  it('makes suspects of those that it may have run, and of the others the second time', () => {
+  it('marks those that it may have run as possible poison messages, and the others the second time', () => {
     const { take, pass, infoOf } = start([A, A, B, 9]);
     take(1, { ...RUNS, concurrency: 2 });
     pass(LEASE_MS);
-    expect(range(4).map(infoOf)).toEqual(['lost 1 0 suspect', 'lost 1 0', 'lost 1 0 suspect', 'lost 1 0']);
+    expect(range(4).map(infoOf)).toEqual(['lost 1 0 poison?', 'lost 1 0', 'lost 1 0 poison?', 'lost 1 0']);
     take(2, { concurrency: 1 }).done();
     take(3, { concurrency: 1 }).done();
     expect(take(1, { ...RUNS, concurrency: 1 }).ids).toEqual([1, 3]);
     pass(LEASE_MS);
-    expect([1, 3].map(infoOf)).toEqual(['lost 2 0 suspect', 'lost 2 0 suspect']);
+    expect([1, 3].map(infoOf)).toEqual(['lost 2 0 poison?', 'lost 2 0 poison?']);
   });
 
   it('can still report, as long as no other worker has got the message', () => {
@@ -398,16 +398,16 @@ describe('a worker that is lost', () => {
     late.done(5);
     expect([other.ids, ...range(6).map(infoOf)]).toEqual([
       [0],
-      ...['lost 2 0 suspect', 'failed 1 1', 'lost 1 0 suspect', 'undefined 0 0', 'failed 1 1', 'ended'],
+      ...['lost 2 0 poison?', 'failed 1 1', 'lost 1 0 poison?', 'undefined 0 0', 'failed 1 1', 'ended'],
     ]);
     other.giveBack();
-    expect(infoOf(0)).toBe('lost 1 0 suspect');
+    expect(infoOf(0)).toBe('lost 1 0 poison?');
   });
 
-  it('may say so itself, and a suspect that fails in the usual way is none any more', () => {
+  it('may say so itself, and a possible poison message that fails in the usual way is cleared', () => {
     const { take, infoOf } = start([A]);
     take().fail(0, { reason: 'lost' });
-    expect(infoOf(0)).toBe('lost 1 0 suspect');
+    expect(infoOf(0)).toBe('lost 1 0 poison?');
     const first = take();
     first.extend(0, 1, true);
     first.giveBack();

@@ -7,12 +7,13 @@
  *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done
  *                                            │  ▲
  *                        it has failed, or   ▼  │ when it is due
- *                      its worker is lost   RETRY, SUSPECT ──▶ DYING, after the last failure ──▶ dead letter
+ *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DYING, at the last failure ──▶ dead letter
  * ```
  *
  * 1. Of the messages of one key, only the first is given out, or a run that begins with it.
  * 2. A message that is done is done, whoever says so and however late. Only the messages before it must be done too.
- * 3. A message is charged only for a failure of its own. A worker that is lost makes its messages suspects.
+ * 3. A message is charged only for a failure of its own. A worker that is lost marks its messages as possible poison
+ * messages.
  * 4. Whatever makes a message come again leaves a reason in its row.
  *
  * The `mark` of a row is its due time while it waits, and the number of its lease while it is held. After its worker
@@ -39,10 +40,10 @@ import {
   lengthOfText,
   MessageTable,
   NONE,
+  POSSIBLE_POISON,
   READY,
   RETRY,
   ROW_LENGTH,
-  SUSPECT,
 } from './message-table.ts';
 import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
@@ -55,8 +56,8 @@ const IS_FIRST = 2;
 const IS_NEXT = 4;
 /** It is done, but another worker still holds it or an earlier message of its key. */
 export const IS_DONE = 8;
-export const IS_SUSPECT = 16;
-/** Its worker has said that it runs this suspect now. */
+export const IS_POSSIBLE_POISON = 16;
+/** Its worker has said that it runs this possible poison message now. */
 const IS_ON_TRIAL = 32;
 /** Its age says nothing about its consumer. */
 export const WAS_DELAYED = 64;
@@ -264,7 +265,8 @@ export class Deliveries {
     if (flags[row] & IS_DONE || this.scalars.isReset) {
       this.end(row, nowMs);
     } else {
-      state[row] = flags[row] & IS_SUSPECT && dueMark <= nowMs ? SUSPECT : failureCount[row] > 0 ? RETRY : READY;
+      state[row] =
+        flags[row] & IS_POSSIBLE_POISON && dueMark <= nowMs ? POSSIBLE_POISON : failureCount[row] > 0 ? RETRY : READY;
       this.table.queueOf(row)?.push(row);
     }
   }
@@ -359,14 +361,14 @@ export class Deliveries {
     }
   }
 
-  /** No handler has seen these messages. If their worker was thought lost, they are no suspects after all. */
+  /** No handler has seen these messages. If their worker was thought lost, they are cleared again. */
   giveBack(lease: number, ids: readonly number[], nowMs: number): void {
     const { mark, flags, deliveryCount } = this.table.columns;
     for (const id of ids) {
       const row = this.#lastDeliveredBy(lease, id);
       if (row !== NONE) {
         this.takeOut(row);
-        flags[row] &= mark[row] < 0 ? ~IS_SUSPECT : ~0;
+        flags[row] &= mark[row] < 0 ? ~IS_POSSIBLE_POISON : ~0;
         deliveryCount[row]--;
         this.put(row, nowMs, nowMs);
       }
@@ -379,7 +381,8 @@ export class Deliveries {
       return instance.heldCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
     }
     let dueMs = Number.POSITIVE_INFINITY;
-    // The worker can have been running only so many of them. The others are suspects if they are lost a second time.
+    // The worker can have been running only so many of them. The others are possible poison messages if they are lost a
+    // second time.
     let runningCount = instance.credit.concurrency;
     for (const lease of [...instance.leases]) {
       for (const id of this.idsOf(lease)) {
@@ -523,7 +526,7 @@ export class Deliveries {
     }
     // Its worker has lived to tell of it.
     this.takeOut(row);
-    flags[row] &= ~IS_SUSPECT;
+    flags[row] &= ~IS_POSSIBLE_POISON;
     if ((flags[row] & IS_FIRST) === 0) {
       this.#repeat(row, 'order', nowMs, nowMs);
     } else if (reason === 'refused') {
@@ -540,7 +543,7 @@ export class Deliveries {
     if (flags[row] & IS_ON_TRIAL) {
       this.#charge(row, { reason: 'lost', error: '', next: null }, circumstances);
     } else {
-      flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_SUSPECT : 0;
+      flags[row] |= mayHaveRun || this.reasonOf(row) === 'lost' ? IS_POSSIBLE_POISON : 0;
       this.put(row, -mark[row], circumstances.nowMs);
     }
   }
@@ -580,8 +583,9 @@ export class Deliveries {
     const { flags } = this.table.columns;
     const lease = this.workers.leases.get(number);
     const row = this.table.find(id);
-    const isSuspect = (flags[row] & (IS_SUSPECT | IS_FIRST | IS_DONE)) === (IS_SUSPECT | IS_FIRST);
-    if (lease === undefined || !this.#isHeld(row, number) || (isTrial && !isSuspect)) {
+    const isPossiblePoison =
+      (flags[row] & (IS_POSSIBLE_POISON | IS_FIRST | IS_DONE)) === (IS_POSSIBLE_POISON | IS_FIRST);
+    if (lease === undefined || !this.#isHeld(row, number) || (isTrial && !isPossiblePoison)) {
       return false;
     }
     flags[row] |= isTrial ? IS_ON_TRIAL : 0;
@@ -609,9 +613,9 @@ export class Deliveries {
 
   #countRetry(row: number, instance: Instance, change: 1 | -1): void {
     const { flags, failureCount } = this.table.columns;
-    const isSuspect = (flags[row] & IS_SUSPECT) !== 0;
-    instance.retryCount += isSuspect || failureCount[row] > 0 ? change : 0;
-    instance.suspectCount += isSuspect ? change : 0;
+    const isPossiblePoison = (flags[row] & IS_POSSIBLE_POISON) !== 0;
+    instance.retryCount += isPossiblePoison || failureCount[row] > 0 ? change : 0;
+    instance.possiblePoisonCount += isPossiblePoison ? change : 0;
   }
 
   #setReason(row: number, reason: RepeatReason): void {

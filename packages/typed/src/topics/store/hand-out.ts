@@ -2,11 +2,11 @@
 /**
  * Which worker gets which messages. These are pure rules. See ADR 268 and ADR 270.
  *
- * A worker that has left a credit gets one lease. Retries and suspects fill at most half of its places, so that healthy
- * keys go on however many of those are due.
+ * A worker that has left a credit gets one lease. Retries and possible poison messages fill at most half of its places,
+ * so that healthy keys go on however many of those are due.
  */
 import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REPEAT_LENGTH } from '@aeron/services/internal';
-import { type Deliveries, IS_DONE, IS_SENT_BACK, IS_SUSPECT } from './deliveries.ts';
+import { type Deliveries, IS_DONE, IS_POSSIBLE_POISON, IS_SENT_BACK } from './deliveries.ts';
 import { BEHIND, DELAYED, HELD, NONE, RETRY } from './message-table.ts';
 import { type Instance, type Lease, roomOf } from './workers.ts';
 
@@ -36,7 +36,7 @@ export function handOut(deliveries: Deliveries, supply: Supply): void {
   const { table, workers } = deliveries;
   let leftCount = workers.open.size;
   for (const instance of workers.open) {
-    const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.suspects.dueMs);
+    const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.possiblePoisons.dueMs);
     if (supply.unseenCount === 0 && dueMs > supply.nowMs) {
       return;
     }
@@ -53,12 +53,16 @@ export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number
   return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
 }
 
-function nextRetryOf({ table: { suspects, retries }, dying }: Deliveries, instance: Instance, nowMs: number): number {
+function nextRetryOf(
+  { table: { possiblePoisons, retries }, dying }: Deliveries,
+  instance: Instance,
+  nowMs: number,
+): number {
   if (2 * instance.retryCount >= instance.credit.concurrency) {
     return NONE;
   }
-  if (instance.suspectCount === 0 && suspects.size > 0) {
-    return suspects.rows[0];
+  if (instance.possiblePoisonCount === 0 && possiblePoisons.size > 0) {
+    return possiblePoisons.rows[0];
   }
   return retries.dueMs <= nowMs && dying.size < MAX_DYING_COUNT ? retries.rows[0] : NONE;
 }
@@ -134,8 +138,8 @@ class Grant {
     const { state, flags } = deliveries.table.columns;
     let row = nextRetryOf(deliveries, instance, nowMs);
     for (; row !== NONE && this.#mayGoOn(); row = nextRetryOf(deliveries, instance, nowMs)) {
-      if (state[row] === RETRY && flags[row] & IS_SUSPECT) {
-        deliveries.takeOut(row); // its wait is over, so it joins the suspects
+      if (state[row] === RETRY && flags[row] & IS_POSSIBLE_POISON) {
+        deliveries.takeOut(row); // its wait is over, so it joins the possible poison messages
         deliveries.put(row, nowMs, nowMs);
       } else if (this.#supply.keeps(row)) {
         this.#give(row, 1, this.#retryIds);
@@ -169,7 +173,7 @@ class Grant {
     for (let at = 0; at < rows.length && this.#roomCount > 0; at++) {
       const before = rows[at] as number;
       const row = next[before];
-      const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_SUSPECT)) === 0;
+      const mayFollow = row !== NONE && state[row] === BEHIND && (flags[row] & (IS_DONE | IS_POSSIBLE_POISON)) === 0;
       if (
         mayFollow &&
         place[before] < runLength &&
@@ -203,7 +207,7 @@ class Grant {
           deliveries.put(row, nowMs, nowMs);
         }
       } else if (state[before] === HELD && mark[before] === number && place[before] < instance.credit.runLength) {
-        if (failureCount[before] === 0 && (flags[before] & IS_SUSPECT) === 0) {
+        if (failureCount[before] === 0 && (flags[before] & IS_POSSIBLE_POISON) === 0) {
           this.#give(row, place[before] + 1, ids);
         }
       }

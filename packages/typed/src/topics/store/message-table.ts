@@ -20,7 +20,7 @@ export const DELAYED = 1;
 export const BEHIND = 2;
 export const READY = 3;
 export const RETRY = 4;
-export const SUSPECT = 5;
+export const POSSIBLE_POISON = 5;
 export const HELD = 6;
 export const DYING = 7;
 
@@ -164,7 +164,7 @@ export class MessageTable {
   oldest = 0;
   readonly ready = new RowQueue(this);
   readonly retries = new RowQueue(this);
-  readonly suspects = new RowQueue(this);
+  readonly possiblePoisons = new RowQueue(this);
   /** A hash table of the last row of each key. A row that has ended keeps its slot until the next compaction. */
   #slots: Column;
   /** Whether a snapshot reads the columns that never change. */
@@ -228,8 +228,8 @@ export class MessageTable {
       ? this.ready
       : state === RETRY
         ? this.retries
-        : state === SUSPECT
-          ? this.suspects
+        : state === POSSIBLE_POISON
+          ? this.possiblePoisons
           : undefined;
   }
 
@@ -296,7 +296,7 @@ export class MessageTable {
       moveRows(from[name], to[name], moved, this.end);
     }
     renumber(to.next, end, moved);
-    for (const queue of [this.ready, this.retries, this.suspects]) {
+    for (const queue of [this.ready, this.retries, this.possiblePoisons]) {
       renumber(queue.rows, queue.size, moved);
       if (queue.rows.length > 2 * capacityFor(queue.size)) {
         queue.resize();

@@ -95,7 +95,7 @@ const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
     },
   ],
   retryCount: 'retryCount',
-  suspectCount: 'suspectCount',
+  possiblePoisonCount: 'possiblePoisonCount',
   unreceived: 'unreceived',
   openAt: 'openAt',
   leases: [

@@ -29,9 +29,9 @@ export interface Instance extends InstanceOrigin {
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   heldCount: number;
-  /** Of those, the ones that have failed before or are suspects, and the suspects alone. */
+  /** Of those, the ones that have failed before or are possible poison messages, and only the latter. */
   retryCount: number;
-  suspectCount: number;
+  possiblePoisonCount: number;
 }
 
 export interface Lease {
@@ -101,7 +101,7 @@ export class Workers {
         prefersNew,
         credit: creditOf(instance.credit),
         retryCount: instance.retryCount,
-        suspectCount: instance.suspectCount,
+        possiblePoisonCount: instance.possiblePoisonCount,
         unreceived: instance.unreceived?.number ?? 0,
         openAt: places.get(instance) ?? -1,
         leases: Array.from(instance.leases, (lease) => ({
@@ -137,7 +137,7 @@ export class Workers {
       leases: new Set(),
       heldCount: 0,
       retryCount: 0,
-      suspectCount: 0,
+      possiblePoisonCount: 0,
     });
   }
 
