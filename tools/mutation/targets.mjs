@@ -44,7 +44,7 @@ export const TEST_PATHS = [
   `${TYPED}/topics/store/deliveries.test.ts`,
   `${TYPED}/service/rights.test.ts`,
   `${TYPED}/service/screening.test.ts`,
-  `${TYPED}/service/feeding.test.ts`,
+  `${TYPED}/service/sink-step.test.ts`,
   `${TYPED}/service/invalid-input.test.ts`,
   `${TYPED}/service/rights-matrix.test.ts`,
 ];

@@ -66,9 +66,9 @@ export { connect, type TopicServerCalls, type UrlConnectOptions } from './thin/c
 export type { TokenSource } from './thin/gateway-link.ts';
 export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
 export type { Delivered, FailedDelivery, OutputOptions } from './topics/delivery.ts';
-export type { FeedOptions } from './topics/feed.ts';
 export type { Contents, MessageInfo, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
+export type { SinkOptions } from './topics/sink.ts';
 export type { Position } from './topics/topic-link.ts';
 export type {
   ConsumableTopic,

@@ -99,7 +99,6 @@ export {
   decodeRequest,
   endingWith,
   type Failure,
-  type FeedStep,
   type FirstVersion,
   firstVersionFields,
   type HandlerCall,
@@ -122,6 +121,7 @@ export {
   SET_LIMIT,
   type ServiceStatus,
   type SetLimit,
+  type SinkStep,
   STATUS,
 } from './wire/envelope.ts';
 export {

@@ -82,7 +82,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['token', ONE_CALL],
   ],
   'services/src/definition/limits.ts': [['set-limit', 'SMALL_HEAP']],
-  'services/src/topics/feed.ts': [['reset', by('tests/sim/topics/stages.slow.test.ts', 'until the advised reset')]],
+  'services/src/topics/sink.ts': [['reset', by('tests/sim/topics/sinks.slow.test.ts', 'until the advised reset')]],
   'services/src/topics/settings.ts': [['configure', ONE_CALL]],
   'services/src/wire/damage.ts': [
     ['repair', 'MESSAGES_DAMAGED'],

@@ -321,8 +321,8 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'TopicCalls.topics': onTyped((typed) => typed.topics()),
   'StandbyTopicCalls.topic': none('it is TopicCalls.topic'),
   'Topic.publish': onTopic((topic) => topic.publish('x')),
-  'Topic.feed': onTyped(({ events, transfer }) => (events as unknown as Topic).feed('f', transfer), {
-    resumes: 'its position is restored with its effects, which tests/sim/topics/stages.slow.test.ts covers',
+  'Topic.sink': onTyped(({ events, transfer }) => (events as unknown as Topic).sink('f', transfer), {
+    resumes: 'its position is restored with its effects, which tests/sim/topics/sinks.slow.test.ts covers',
   }),
   'ReadableTopic.read': onTopic((topic) => topic.read(), RESUMES),
   'ReadableTopic.readBatches': onTopic((topic) => topic.readBatches(), { resumes: 'it is the loop of read' }),

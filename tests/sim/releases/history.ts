@@ -77,11 +77,11 @@ async function useConsumers(cluster: SimulatedCluster, client: Client, name: str
   const publish = (index: number) => topic.publish(`${name}-${index}`, { id: `id${index % 5}`, headers: { a: 'b' } });
   await Promise.all(range(8).map(publish));
   const stop = new AbortController();
-  const feeding = topic.feed('intake', client.place, { signal: stop.signal });
+  const sinking = topic.sink('intake', client.place, { signal: stop.signal });
   const loop = follow((signal) => topic.consume('journal', { signal }));
   await cluster.advance(2000);
   stop.abort();
-  await feeding;
+  await sinking;
   const [instance] = (await client.admin.inspect(name, 'journal')).instances;
   await client.admin.evict(name, 'journal', instance?.id ?? 0);
   await loop.stop();

@@ -19,7 +19,7 @@ export interface TopicPlan {
 export const SICK_KEYS: readonly (string | undefined)[] = ['waits', 'hangs-1', 'hangs-2'];
 
 /** The workers of a topic that deletes nothing publish the number of each call to another topic. */
-export function isStage({ maxAge, maxBytes }: TopicPlan): boolean {
+export function isStreamProcessor({ maxAge, maxBytes }: TopicPlan): boolean {
   return maxAge === undefined && maxBytes === undefined;
 }
 
@@ -128,7 +128,9 @@ export interface Remains {
   readonly deletedLetterCount: number;
   /** The messages that retention has deleted while they waited for the workers, as the consumer has counted them. */
   readonly expiredCount: number;
-  /** The calls whose functions have published, in the order of the output. Only for a topic that `isStage`. */
+  /**
+   * The calls whose functions have published, in the order of the output. Only for a topic that `isStreamProcessor`.
+   */
   readonly outputs: number[];
   readonly at: Moment;
 }

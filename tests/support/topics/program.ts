@@ -245,7 +245,7 @@ export class Program {
     }
   }
 
-  /** @param output the topic to which the functions publish, if this is a stage. */
+  /** @param output the topic to which the functions publish, if this is a stream processor. */
   async work(topic: Topic, consumer: Consumer, output: Topic | undefined): Promise<void> {
     const { history, now } = this.#scene;
     const options: WorkOptions = {

@@ -4,7 +4,7 @@ import {
   type Consumer,
   type Handling,
   type History,
-  isStage,
+  isStreamProcessor,
   type Moment,
   type Publish,
   type Remains,
@@ -74,7 +74,7 @@ export class WorkCheck {
     }
     const remains = this.#history.remains[this.#plan.name] as Remains;
     this.#checkLetters(remains);
-    if (isStage(this.#plan)) {
+    if (isStreamProcessor(this.#plan)) {
       this.#checkOutputs(remains);
     }
   }
@@ -176,13 +176,16 @@ export class WorkCheck {
     const offsets = new Map(messages.map(({ call, offset }) => [call, offset]));
     if (calls.size < outputs.length) {
       const twice = outputs.filter((call, index) => outputs.indexOf(call) < index);
-      this.#report('doubled', `a stage has published twice: calls=${twice}`);
+      this.#report('doubled', `a stream processor has published twice: calls=${twice}`);
     }
     // The last message may be done, while its report is on its way.
     for (const { call, offset } of messages.slice(0, -1)) {
       if (!SICK_KEYS.includes(this.#history.publishes[call]?.key) && calls.has(call) === dead.has(call)) {
         const kind = calls.has(call) ? 'doubled' : 'lost';
-        this.#report(kind, `a stage must make either an output or a dead letter: offset=${offset} call=${call}`);
+        this.#report(
+          kind,
+          `a stream processor must make either an output or a dead letter: offset=${offset} call=${call}`,
+        );
       }
     }
     for (const call of outputs) {
@@ -190,7 +193,7 @@ export class WorkCheck {
       const offset = offsets.get(call) ?? -1;
       if (key !== undefined && delayMs === undefined) {
         if (offset < (lastOffsets.get(key) ?? 0)) {
-          this.#report('reordered', `a stage has changed the order of a key: key=${key} offset=${offset}`);
+          this.#report('reordered', `a stream processor has changed the order of a key: key=${key} offset=${offset}`);
         }
         lastOffsets.set(key, offset);
       }

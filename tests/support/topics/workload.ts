@@ -6,7 +6,7 @@ import { laggardsOf } from './checker.ts';
 import {
   type Consumer,
   type History,
-  isStage,
+  isStreamProcessor,
   type Moment,
   type Publish,
   type Reset,
@@ -264,7 +264,7 @@ export class TopicWorkload implements Scene {
       Consumer,
       Consumer,
     ];
-    const work = () => program.work(topic, shared, isStage(plan) ? output : undefined);
+    const work = () => program.work(topic, shared, isStreamProcessor(plan) ? output : undefined);
     const roles = [
       () => [program.produce(topic, plan), program.consume(topic, journal), work()],
       () => [program.produce(topic, plan), program.consume(topic, plain), work()],

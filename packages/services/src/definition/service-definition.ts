@@ -129,8 +129,8 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    *
    * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that
    *   made it.
-   * - `topics` is asked with an action and the name of a topic, and can forbid what a grant or an access list allows.
-   *   With it, no grant is needed to create a topic, or to publish, read or consume where the topic has no access list.
+   * - `topics` is asked with an action and the name of a topic, and can forbid what a grant or an ACL allows.
+   *   With it, no grant is needed to create a topic, or to publish, read or consume where the topic has no ACL.
    * - `admin` allows `activate`, `setLimit`, `client.admin`, and using the consumers of others for the events. Without
    *   it, only members may, or anybody if the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.

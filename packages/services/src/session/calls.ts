@@ -22,7 +22,6 @@ import {
   COMMAND,
   decodeAnswer,
   decodeRequest,
-  type FeedStep,
   HELLO,
   isList,
   MAX_LIST_LENGTH,
@@ -34,6 +33,7 @@ import {
   type Request,
   requestFields,
   SET_LIMIT,
+  type SinkStep,
   STATUS,
   withOldestPendingId,
 } from '../wire/envelope.ts';
@@ -178,7 +178,7 @@ export class Calls {
     name: string,
     schema: Schema | undefined,
     input: unknown,
-    options: CommandOptions & { readonly step?: FeedStep } = {},
+    options: CommandOptions & { readonly step?: SinkStep } = {},
     pinned?: Caller,
   ): Promise<unknown> {
     const { idempotencyKey = null, step, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;

@@ -40,7 +40,7 @@ export interface AdminCalls {
    */
   grant(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
   /**
-   * Takes rights out of the grant with this caller and this pattern. Other grants, access lists and ownership stay.
+   * Takes rights out of the grant with this caller and this pattern. Other grants, ACLs and ownership stay.
    *
    * @throws CallError INVALID_INPUT if that grant has none of the rights.
    */
@@ -51,7 +51,7 @@ export interface AdminCalls {
   callers(options?: CallOptions): Promise<CallerInfo[]>;
   /**
    * Deletes all that a caller holds: its topics with their messages, its consumers and dead letters, its grants, its
-   * entries in access lists, its idempotency keys and its stored answers. Revoke its key first. It can be repeated.
+   * entries in ACLs, its idempotency keys and its stored answers. Revoke its key first. It can be repeated.
    *
    * @throws CallError INVALID_INPUT if others use one of its topics, unless `heir` or `force` is given.
    */

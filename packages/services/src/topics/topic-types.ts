@@ -5,9 +5,9 @@ import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
 import type { CallOptions } from '../session/calls.ts';
 import type { ConsumerInfo, ConsumerPlace, TopicAccess, TopicEncoding, TopicInfo } from '../wire/topic-values.ts';
 import type { Delivered, FailedDelivery } from './delivery.ts';
-import type { FeedOptions } from './feed.ts';
 import type { Contents, MessageInfo, MessageOptions, Stored } from './messages.ts';
 import type { Published } from './producer.ts';
+import type { SinkOptions } from './sink.ts';
 import type { Position } from './topic-link.ts';
 
 /** The settings of a topic. Null removes a limit. */
@@ -40,7 +40,7 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
   /**
-   * The caller that must own the topic. An owner can read all messages and change the access lists. So without this
+   * The caller that must own the topic. An owner can read all messages and change the ACLs. So without this
    * option, the topic of another client is refused if you pass `access`, or if that client has only taken a name that
    * you would have created.
    */
@@ -202,12 +202,12 @@ export interface Topic<Output = Bytes, Input = Uint8Array | string>
   publish(value: Input, options?: PublishOptions): Promise<Published>;
   /**
    * Calls a command of this client's service with the value of each message, in their order, and exactly once:
-   * `orders.feed('intake', client.place)`. One instance is active, and the others wait. It goes on through failovers
+   * `orders.sink('intake', client.place)`. One instance is active, and the others wait. It goes on through failovers
    * and restores, and resolves when the signal has fired or the client is closed.
    *
    * @throws CallError if the command can't run for a message, whose offset is then in `data`. That message is not done.
    */
-  feed(consumer: string, command: (input: Output) => Promise<unknown>, options?: FeedOptions<Output>): Promise<void>;
+  sink(consumer: string, command: (input: Output) => Promise<unknown>, options?: SinkOptions<Output>): Promise<void>;
 }
 
 /** A message of a topic, as a loop gets it. */

@@ -19,11 +19,11 @@ import {
 } from '../wire/topic-values.ts';
 import { MAX_CONCURRENCY } from '../wire/work-values.ts';
 import type { OutputOptions } from './delivery.ts';
-import { type FeedOptions, feed } from './feed.ts';
 import { decodeEvent, letterDecoder, type MessageInfo, recordOf, valueDecoder } from './messages.ts';
 import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
 import { declare, SETTING_NAMES, settingsOf } from './settings.ts';
+import { type SinkOptions, sink } from './sink.ts';
 import {
   boundedMs,
   countOf,
@@ -142,10 +142,10 @@ class TopicHandle {
     await worker.run();
   }
 
-  async feed(consumer: string, command: unknown, options: FeedOptions<unknown> = {}): Promise<void> {
-    refuseUnknown('feed', options, ['from', 'onRefused', 'signal']);
+  async sink(consumer: string, command: unknown, options: SinkOptions<unknown> = {}): Promise<void> {
+    refuseUnknown('sink', options, ['from', 'onRefused', 'signal']);
     requireName('consumer', consumer);
-    await feed(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
+    await sink(this.#source, command, { ...options, consumer, from: newConsumerStart(this.#link, options.from) });
   }
 
   async last(options?: CallOptions): Promise<MessageInfo | undefined> {

@@ -29,7 +29,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
   INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
   FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
-  OUT_OF_ORDER: 'A later publish of this client has been applied already, or a fed message is not the next one.',
+  OUT_OF_ORDER: 'A later publish of this client has been applied already, or a sunk message is not the next one.',
   HISTORY_CHANGED:
     'The cluster was restored or founded anew while the call waited, or it lacks the messages before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
@@ -45,7 +45,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
 /** A code of the layer itself. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/** Whether the code is the service's own answer to a valid command. A fed message that gets it is done. */
+/** Whether the code is the service's own answer to a valid command. A sunk message that gets it is done. */
 export function isRefusalByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }

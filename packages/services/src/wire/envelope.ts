@@ -54,7 +54,7 @@ export interface HandlerCall {
 }
 
 /** The command is the effect of a message, and moves a single consumer past that message. See ADR 274. */
-export interface FeedStep {
+export interface SinkStep {
   readonly topic: string;
   readonly consumer: string;
   readonly epoch: number;
@@ -70,7 +70,7 @@ export interface Command extends HandlerCall {
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
   /** It takes the place of the key, because it is another way to run a command once. */
-  readonly step?: FeedStep | undefined;
+  readonly step?: SinkStep | undefined;
 }
 
 export interface Query extends HandlerCall {
@@ -184,7 +184,7 @@ const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
 );
 const STEP = mapOf({ topic: TOPIC_NAME, consumer: PLAIN_NAME, epoch: COUNT, from: COUNT, to: COUNT });
 const KEY_OR_STEP = field(
-  'nil, an idempotency key, or the step of a feed',
+  'nil, an idempotency key, or the step of a sink',
   (value) => value === null || isName(value) || (STEP.accepts(value) && value.from < value.to),
 );
 const INPUT = field('any value, or none', () => true);
@@ -230,7 +230,7 @@ type RequestFields =
       callerId: number,
       secret: number,
       oldestPendingId: number,
-      keyOrStep: string | FeedStep | null,
+      keyOrStep: string | SinkStep | null,
       name: CallName,
       input?: unknown,
     ]

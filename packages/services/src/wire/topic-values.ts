@@ -16,7 +16,7 @@ export const MIN_AGE_MS = 1000;
 export const MAX_DURATION_MS = 100 * 365 * 86_400_000;
 export const MAX_ACCESS_COUNT = 32;
 export const MAX_FILTER_COUNT = 64;
-/** In an access list or a grant, this stands for every caller that has a name. */
+/** In an ACL or a grant, this stands for every caller that has a name. */
 export const EVERY_CALLER = '*';
 
 /** What a caller can do with a topic that exists. */
@@ -96,7 +96,7 @@ export interface TopicSettings {
  */
 export type SettingOrigins = Readonly<Partial<Record<string, 'program' | 'operator'>>>;
 
-/** Each access list counts as a setting of its own, with a name such as `access.read`. */
+/** Each ACL counts as a setting of its own, with a name such as `access.read`. */
 export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettings>): [name: string, value: unknown][] {
   const lists = Object.entries(access).map(([action, callers]): [string, unknown] => [`access.${action}`, callers]);
   return [...Object.entries(others), ...lists];

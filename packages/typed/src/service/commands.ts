@@ -30,7 +30,7 @@ import {
 } from '../machine/budgets.ts';
 import { identityOf } from '../machine/identity.ts';
 import type { Reply } from '../machine/replies.ts';
-import { applyStep } from '../topics/service/feeding.ts';
+import { applyStep } from '../topics/service/sink-step.ts';
 import type { RequestDependencies } from './executor.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
 import { forgotten, INVALID_MESSAGE } from './screening.ts';

@@ -42,7 +42,7 @@ it.each(CALL_NAMES)('%s refuses a further field, and a value of the wrong kind i
 
 it.each<[BuiltInName, string, (more: object) => object]>([
   ['aeron.create', 'its settings', (more) => ({ settings: { keepUnread: true, ...more } })],
-  ['aeron.configure', 'its access lists', (more) => ({ settings: { access: { read: [], ...more } } })],
+  ['aeron.configure', 'its ACLs', (more) => ({ settings: { access: { read: [], ...more } } })],
   ['aeron.reset', 'a place', (more) => ({ from: { offset: 0, ...more } })],
   ['aeron.join', 'a place', (more) => ({ from: { offset: 0, ...more } })],
   ['aeron.read', 'a time', (more) => ({ from: { timeMs: 2e12, ...more } })],

@@ -76,7 +76,7 @@ describe('grants', () => {
     expect(codes).toEqual(['ok', 'FORBIDDEN', 'FORBIDDEN']);
   });
 
-  it('and access lists have no name for a caller without one', () => {
+  it('and ACLs have no name for a caller without one', () => {
     expect([namesFor('bob'), namesFor('')]).toEqual([['bob', '*'], []]);
   });
 
@@ -107,7 +107,7 @@ describe('grants', () => {
     expect(service.state.topics.grants.all().map(({ caller }) => caller)).toEqual(['bob', 'ann']);
   });
 
-  it('and the entries of access lists do not pass to a later key with the name of a removed caller', () => {
+  it('and the entries of ACLs do not pass to a later key with the name of a removed caller', () => {
     const { service, member, grant } = start(plain, { read: ['bob', 'eve'], publish: ['bob'] });
     grant('manage');
     expect(member.call(...valid('aeron.removeCaller'))).toMatchObject({ grantCount: 1 });

@@ -35,7 +35,7 @@ import { unpacked } from '../machine/budgets.ts';
 import { CallerQuotas, fullestOf, type Usage, usageText } from '../machine/caller-quotas.ts';
 import { identityOf, isMember } from '../machine/identity.ts';
 import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.ts';
-import { refusalOfStep } from '../topics/service/feeding.ts';
+import { refusalOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
 /** How often a session may use the log without any right. A caller must be able to connect before it has one. */

@@ -193,10 +193,10 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
   [
     'a second output',
     'doubled',
-    /a stage/,
+    /a stream processor/,
     (history) => remainsOf(history).outputs.push(...remainsOf(history).outputs),
   ],
-  ['a missing output', 'lost', /a stage/, (history) => remainsOf(history).outputs.shift()],
+  ['a missing output', 'lost', /a stream processor/, (history) => remainsOf(history).outputs.shift()],
   [
     'a gap that is announced without a cause',
     'false error',

@@ -83,7 +83,7 @@ export function prepare<Name extends BuiltInCommand>(
   const { executor, state } = dependencies;
   const { rules, moment } = executor;
   if (idempotencyKey !== null || step !== undefined) {
-    reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no topic feeds it: name=${name}`);
+    reject('INVALID_INPUT', `a built-in command takes no idempotency key, and no sink can run it: name=${name}`);
   }
   const guard = new Guard(dependencies, session, isInLog);
   const valid = guard.admit(name, input);

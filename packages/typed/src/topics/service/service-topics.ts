@@ -25,7 +25,7 @@ export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost
 
 /**
  * A version begins. A client that has merely been the first to use a name must not get the messages of the service.
- * So its topic goes to the members, and its access lists become empty. Without them, the permission `topics` would
+ * So its topic goes to the members, and its ACLs become empty. Without them, the permission `topics` would
  * let more callers in. Its retention ends, or it could delete the messages of the service, or hold them up.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {

@@ -189,7 +189,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
   expect(consumerInfo(topic, topic.consumers.get('c') as never)).toMatchObject({ lagMessages: 1 });
 });
 
-it('access lists and the files of a topic are bounded', () => {
+it('ACLs and the files of a topic are bounded', () => {
   const { callerOf, cluster, files, requests } = start();
   const { codeOf } = callerOf('eve');
   const read = range(32).map((index) => `${index}`.padEnd(255));

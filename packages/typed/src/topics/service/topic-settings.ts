@@ -32,10 +32,7 @@ export function merged(settings: TopicSettings, changes: Changes): TopicSettings
   const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
   const { length } = encode(lists);
   if (length > MAX_ACCESS_LENGTH) {
-    reject(
-      'INVALID_INPUT',
-      `the access lists of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`,
-    );
+    reject('INVALID_INPUT', `the ACLs of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`);
   }
   return { ...settings, ...changes, access: Object.fromEntries(lists) };
 }

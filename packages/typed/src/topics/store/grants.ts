@@ -46,7 +46,7 @@ export class Grants {
   }
 }
 
-/** The names by which a grant or an access list can mean a caller. One without a name can be given nothing. */
+/** The names by which a grant or an ACL can mean a caller. One without a name can be given nothing. */
 export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Feeds the messages of a topic to a command. Each command carries the step of its consumer, which the members take in
- * the same entry. So this side keeps nothing that matters: whenever it is unsure, it takes the name anew, which fences
- * the commands that are still on their way, and tells it where to go on. See ADR 274.
+ * A sink runs a command for each message of a topic. Each command carries the step of its consumer, which the members
+ * take in the same entry. So this side keeps nothing that matters: whenever it is unsure, it takes the name anew, which
+ * fences the commands that are still on their way, and tells it where to go on. See ADR 274.
  */
 import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
@@ -15,13 +15,13 @@ import { Cursor, type Source, untilAborted } from './reading.ts';
 import { hasCode, type Position } from './topic-link.ts';
 
 const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
-/** The commands that are on their way. All behind one that fails are in vain, so a feed starts with one. */
+/** The commands that are on their way. All behind one that fails are in vain, so a sink starts with one. */
 const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
 const MAX_WAIT_MS = 10_000;
 /** These are a part of normal operation. */
 const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
-/** These say nothing against the message, so the feed warns, and tries again. */
+/** These say nothing against the message, so the sink warns, and tries again. */
 const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'HISTORY_CHANGED', 'CALLER_FORGOTTEN'];
 /** After these, the name is no longer ours, or the cluster frees it with the session. */
 const RELEASED_CODES = [
@@ -34,8 +34,8 @@ const RELEASED_CODES = [
   'CLOSED',
 ];
 
-/** The options of `feed`. */
-export interface FeedOptions<Value> {
+/** The options of `sink`. */
+export interface SinkOptions<Value> {
   /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
   readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
   /**
@@ -43,11 +43,11 @@ export interface FeedOptions<Value> {
    * can lose this call. By default, the client's `errorHandler` gets a warning.
    */
   readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
-  /** Stops the feed. It resolves when the commands on their way have ended, and another instance can take over. */
+  /** Stops the sink. It resolves when the commands on their way have ended, and another instance can take over. */
   readonly signal?: AbortSignal | undefined;
 }
 
-interface FeedPlan extends Omit<FeedOptions<unknown>, 'from'> {
+interface SinkPlan extends Omit<SinkOptions<unknown>, 'from'> {
   readonly consumer: string;
   readonly from: Start;
 }
@@ -59,14 +59,14 @@ interface Target {
 
 type Message = Stored<Contents<unknown>>;
 
-export async function feed(source: Source, command: unknown, plan: FeedPlan): Promise<void> {
+export async function sink(source: Source, command: unknown, plan: SinkPlan): Promise<void> {
   const { link } = source;
   const { signal, onRefused } = plan;
   const target = link.commands.get(command);
-  link.requireLeader('feed');
+  link.requireLeader('sink');
   if (target === undefined) {
     const advice = 'Pass it as in client.place, without a function around it';
-    throw invalid(`feed needs a command of the client that has opened the topic: topic=${source.topic}. ${advice}`);
+    throw invalid(`sink needs a command of the client that has opened the topic: topic=${source.topic}. ${advice}`);
   }
   if (onRefused !== undefined && typeof onRefused !== 'function') {
     throw invalid(`onRefused must be a function: type=${typeof onRefused}`);
@@ -75,7 +75,7 @@ export async function feed(source: Source, command: unknown, plan: FeedPlan): Pr
     return;
   }
   const stopping = new AbortController();
-  const ended = new Feeder(source, target, { ...plan, signal: stopping.signal }).run();
+  const ended = new Sink(source, target, { ...plan, signal: stopping.signal }).run();
   const stop = (): Promise<unknown> => {
     stopping.abort();
     return Promise.allSettled([ended]);
@@ -95,18 +95,18 @@ export async function feed(source: Source, command: unknown, plan: FeedPlan): Pr
   }
 }
 
-class Feeder {
+class Sink {
   readonly #source: Source;
   readonly #target: Target;
-  readonly #plan: FeedPlan & { readonly signal: AbortSignal };
+  readonly #plan: SinkPlan & { readonly signal: AbortSignal };
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
-  /** It is 0 while the feed makes progress. */
+  /** It is 0 while the sink makes progress. */
   #waitMs = 0;
   /** The code that it has warned of since it last made progress. */
   #warnedCode: string | undefined;
 
-  constructor(source: Source, target: Target, plan: FeedPlan & { readonly signal: AbortSignal }) {
+  constructor(source: Source, target: Target, plan: SinkPlan & { readonly signal: AbortSignal }) {
     this.#source = source;
     this.#target = target;
     this.#plan = plan;
@@ -130,7 +130,7 @@ class Feeder {
     }
   }
 
-  /** Waits for the name, or feeds messages for as long as all goes well. */
+  /** Waits for the name, or sends commands for as long as all goes well. */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#plan;
@@ -150,7 +150,7 @@ class Feeder {
     const cursor = new Cursor(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
       for (let count = 1; ; ) {
-        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a feed has ended');
+        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a sink has ended');
         for (; messages.length > 0; count = Math.min(2 * count, MAX_WINDOW_COUNT)) {
           signal.throwIfAborted();
           checkHistory();
@@ -204,7 +204,7 @@ class Feeder {
     }
     if (!isRefusalByService(code)) {
       const advice = `Remove the cause, or pass over the message with aeron-topics reset ${topic} ${consumer} ${offset + 1}`;
-      const text = `the feed stops at a message for which the command can't run: ${details}. ${advice}`;
+      const text = `the sink stops at a message for which the command can't run: ${details}. ${advice}`;
       throw new CallError(code, text, { outcome, data: { offset }, cause: error });
     }
     const { onRefused = () => this.#warn(`the command has refused a message, which is done: ${details}`, error) } =
@@ -212,12 +212,12 @@ class Feeder {
     try {
       await onRefused(error, message);
     } catch (cause) {
-      // It must not pass for an error of the feed's own calls, after which the feed would go on.
+      // It must not pass for an error of the sink's own calls, after which the sink would go on.
       throw new AeronError('CLUSTER', `onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, { cause });
     }
   }
 
-  /** @throws the error, unless the feed can go on. */
+  /** @throws the error, unless the sink can go on. */
   async #recoverFrom(error: CallError): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, signal } = this.#plan;
@@ -232,7 +232,7 @@ class Feeder {
       const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
       // The advice in the text of that error is for loops that end.
       const reason = error.code === 'HISTORY_CHANGED' ? 'the cluster was restored' : error.message;
-      this.#warn(`the feed was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
+      this.#warn(`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {

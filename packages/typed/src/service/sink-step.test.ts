@@ -2,7 +2,7 @@
 /** A command that carries the step of a consumer. See ADR 274. */
 import { defineService } from '@aeron/services/definition/service-definition';
 import { table } from '@aeron/services/definition/shape';
-import type { FeedStep } from '@aeron/services/wire/envelope';
+import type { SinkStep } from '@aeron/services/wire/envelope';
 import type { Acquired } from '@aeron/services/wire/topic-values';
 import * as v from 'valibot';
 import { codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
@@ -29,19 +29,21 @@ function start() {
   }
   member.call(...valid('aeron.grant', { caller: 'ann', rights: ['read', 'consume'] }));
   const { epoch } = ann.call<Acquired>(...valid('aeron.acquire'));
-  const stepAt = (from: number): FeedStep => ({ topic: 'orders', consumer: 'billing', epoch, from, to: from + 1 });
-  const fed = (word: unknown, from: number, changes = {}) =>
+  const stepAt = (from: number): SinkStep => ({ topic: 'orders', consumer: 'billing', epoch, from, to: from + 1 });
+  const stepped = (word: unknown, from: number, changes = {}) =>
     ann.command('add', word, { step: { ...stepAt(from), ...changes } });
   const progress = () => [
     service.state.topics.get('orders').consumers.get('billing')?.offset,
     service.state.tables.view(['rows']).rows?.size,
   ];
-  return { service, member, ann, stepAt, fed, progress };
+  return { service, member, ann, stepAt, stepped, progress };
 }
 
 it('runs only for the next message, and moves the consumer in the same entry', () => {
-  const { ann, fed, progress } = start();
-  const codes = [fed('a', 0), fed('b', 0), fed('c', 2), fed('d', 1)].map((each) => codeOf(ann.log(each).outcome));
+  const { ann, stepped, progress } = start();
+  const codes = [stepped('a', 0), stepped('b', 0), stepped('c', 2), stepped('d', 1)].map((each) =>
+    codeOf(ann.log(each).outcome),
+  );
   expect([codes, progress()]).toEqual([
     ['ok', 'OUT_OF_ORDER', 'OUT_OF_ORDER', 'ok'],
     [2, 2],
@@ -55,21 +57,21 @@ it.each([
   ['forbidden', 'FORBIDDEN', 1],
   [7, 'INVALID_INPUT', 1],
 ])('the input %s gets %s, and leaves the consumer at %d', (word, code, offset) => {
-  const { ann, fed, progress } = start();
-  ann.log(fed('a', 0));
-  expect([codeOf(ann.log(fed(word, 1)).outcome), progress()]).toEqual([code, [offset, 1]]);
+  const { ann, stepped, progress } = start();
+  ann.log(stepped('a', 0));
+  expect([codeOf(ann.log(stepped(word, 1)).outcome), progress()]).toEqual([code, [offset, 1]]);
 });
 
 it('needs the rights and the epoch of the consumer, also before the log', () => {
-  const { service, ann, stepAt, fed, progress } = start();
+  const { service, ann, stepAt, stepped, progress } = start();
   const bob = service.connect('bob');
   const attempts = [
     [bob, bob.command('add', 'a', { step: stepAt(0) }), 'FORBIDDEN'],
-    [ann, fed('forbidden', 0), 'FORBIDDEN'],
-    [ann, fed('a', 0, { epoch: 1 }), 'FENCED'],
-    [ann, fed('a', 0, { to: 6 }), 'INVALID_INPUT'],
-    [ann, fed('a', 0, { to: 0 }), 'INVALID_MESSAGE'],
-    [ann, fed('a', 0, { junk: 1 }), 'INVALID_MESSAGE'],
+    [ann, stepped('forbidden', 0), 'FORBIDDEN'],
+    [ann, stepped('a', 0, { epoch: 1 }), 'FENCED'],
+    [ann, stepped('a', 0, { to: 6 }), 'INVALID_INPUT'],
+    [ann, stepped('a', 0, { to: 0 }), 'INVALID_MESSAGE'],
+    [ann, stepped('a', 0, { junk: 1 }), 'INVALID_MESSAGE'],
     [ann, ann.command(...valid('aeron.dropConsumer'), { step: stepAt(0) }), 'INVALID_INPUT'],
   ] as const;
   for (const [client, message, code] of attempts) {
@@ -82,7 +84,7 @@ it('needs the rights and the epoch of the consumer, also before the log', () => 
 });
 
 it('passes screening while earlier steps are on their way, but not at a full disk', () => {
-  const { ann, fed } = start();
-  expect(ann.screen(fed('a', 3)).passes).toBe(true);
-  expect(codeOf(ann.screen(fed('a', 0), { isDiskFull: true }).outcome)).toBe('DISK_FULL');
+  const { ann, stepped } = start();
+  expect(ann.screen(stepped('a', 3)).passes).toBe(true);
+  expect(codeOf(ann.screen(stepped('a', 0), { isDiskFull: true }).outcome)).toBe('DISK_FULL');
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One cluster in which a topic feeds a command, and that command publishes. See ADR 273 and ADR 274. */
+/** One cluster in which a sink runs a command for each message, and that command publishes. See ADR 273 and ADR 274. */
 
 import { type Definition, defineService, table } from '@aeron/typed';
 import { type ServiceSimulation, simulateService } from '@aeron/typed/testing';
@@ -48,16 +48,16 @@ async function program({ connect }: Simulation) {
   return { client, orders, receipts, reports, publish, effects, isDone };
 }
 
-it('each message has one effect, in order, through failovers, crashes of the feeder, and long outages', () =>
+it('each message has one effect, in order, through failovers, crashes of the sink, and long outages', () =>
   run(3, async (simulation) => {
     const { cluster } = simulation;
     const { orders, publish, effects, isDone } = await program(simulation);
     const offset = async () => (await orders.consumers())[0]?.offset ?? 0;
     await publish(range(400));
     for (const round of range(3)) {
-      const feeder = await program(simulation);
+      const sinkProgram = await program(simulation);
       const before = await offset();
-      const feeding = feeder.orders.feed('intake', feeder.client.place);
+      const sinking = sinkProgram.orders.sink('intake', sinkProgram.client.place);
       await cluster.poll(async () => (await offset()) > before);
       if (round === 1) {
         const leader = await cluster.awaitLeader();
@@ -66,15 +66,15 @@ it('each message has one effect, in order, through failovers, crashes of the fee
         leader.start();
       }
       // Its commands are on their way, and it gets no chance to say how far it is.
-      await feeder.client.cluster.close();
-      await feeding;
+      await sinkProgram.client.cluster.close();
+      await sinking;
       expect(round > 0 || (await offset()) < 400).toBe(true);
       await publish(range(100, 400 + 100 * round));
       await cluster.advance(1500); // longer than ids and keys hold
     }
     await cluster.snapshot();
     const last = await program(simulation);
-    void last.orders.feed('intake', last.client.place);
+    void last.orders.sink('intake', last.client.place);
     await cluster.poll(isDone);
     cluster.nodes.forEach((node) => void node.kill());
     cluster.nodes.forEach((node) => void node.start());
@@ -84,16 +84,16 @@ it('each message has one effect, in order, through failovers, crashes of the fee
     await cluster.snapshot();
   }));
 
-it('a spare takes over from a feed that stops, and from one that has lost its session @nightly', () =>
+it('a spare takes over from a sink that stops, and from one that has lost its session @nightly', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const [first, second, third] = [await program(simulation), await program(simulation), await program(simulation)];
     const stop = new AbortController();
-    const feeding = first.orders.feed('intake', first.client.place, { signal: stop.signal });
+    const sinking = first.orders.sink('intake', first.client.place, { signal: stop.signal });
     await first.publish(range(100));
-    const spares = [second, third].map(({ orders, client }) => orders.feed('intake', client.place));
+    const spares = [second, third].map(({ orders, client }) => orders.sink('intake', client.place));
     stop.abort();
-    await feeding;
+    await sinking;
     await cluster.poll(first.isDone, 2000);
     await first.publish(range(100, 100));
     second.client.cluster.hooks.session?.egressSubscription.close();
@@ -104,20 +104,20 @@ it('a spare takes over from a feed that stops, and from one that has lost its se
     expect(await first.orders.consumers()).toMatchObject([{ offset: 300, isActive: false }]);
   }));
 
-it('a feed goes on after a restore, which takes back its position with its effects', () =>
+it('a sink goes on after a restore, which takes back its position with its effects', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const stage = new BackupStage(cluster as never);
     const { client, orders, reports, publish, isDone } = await program(simulation);
     const stop = new AbortController();
-    const early = orders.feed('intake', client.place, { signal: stop.signal });
+    const early = orders.sink('intake', client.place, { signal: stop.signal });
     await publish([0, 1]);
     await cluster.poll(isDone);
     stop.abort();
     await early;
     await publish([2, 3]);
     await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
-    void orders.feed('intake', client.place);
+    void orders.sink('intake', client.place);
     await publish([88, 99]);
     await cluster.poll(isDone);
     cluster.permitLoss();
@@ -129,13 +129,13 @@ it('a feed goes on after a restore, which takes back its position with its effec
     expect(reports).toContainEqual(expect.stringContaining('the cluster was restored'));
   }));
 
-it('a refused message is done, and one that the command cannot take stops the feed until the advised reset', () =>
+it('a refused message is done, and one that the command cannot take stops the sink until the advised reset', () =>
   run(1, async (simulation) => {
     const { client, orders, publish, effects, isDone } = await program(simulation);
     const loose = await client.topic('orders', { schema: v.any() });
     const refused: string[] = [];
-    const feed = () =>
-      loose.feed('intake', client.place, { onRefused: ({ code }, { offset }) => refused.push(`${code} ${offset}`) });
+    const sink = () =>
+      loose.sink('intake', client.place, { onRefused: ({ code }, { offset }) => refused.push(`${code} ${offset}`) });
     await publish([0, -1, 1, 2]);
     await Promise.all([loose.publish('junk'), publish([3, 4])]);
     const stopped = {
@@ -143,19 +143,19 @@ it('a refused message is done, and one that the command cannot take stops the fe
       data: { offset: 4 },
       message: expect.stringContaining('reset orders intake 5'),
     };
-    await expect(feed()).rejects.toMatchObject(stopped);
-    await expect(feed()).rejects.toMatchObject(stopped);
+    await expect(sink()).rejects.toMatchObject(stopped);
+    await expect(sink()).rejects.toMatchObject(stopped);
     expect([refused, await client.placed()]).toEqual([['NEGATIVE 1'], range(3)]);
     await orders.resetConsumer('intake', { offset: 5 });
-    const feeding = feed().catch(({ code }) => code);
+    const sinking = sink().catch(({ code }) => code);
     await simulation.cluster.poll(isDone);
     expect(await effects()).toEqual([range(5), range(5)]);
     await orders.dropConsumer('intake');
-    expect(await feeding).toBe('UNKNOWN_CONSUMER');
-    await expect(orders.feed('other', (order) => client.place(order))).rejects.toThrow('without a function around it');
+    expect(await sinking).toBe('UNKNOWN_CONSUMER');
+    await expect(orders.sink('other', (order) => client.place(order))).rejects.toThrow('without a function around it');
   }));
 
-it('a feed and a timer wait while a limit is reached, and lose nothing', () =>
+it('a sink and a timer wait while a limit is reached, and lose nothing', () =>
   run(1, async (simulation) => {
     const { cluster } = simulation;
     const { client, orders, receipts, reports, publish, effects } = await program(simulation);
@@ -163,7 +163,7 @@ it('a feed and a timer wait while a limit is reached, and lose nothing', () =>
     await publish([1200, 1201]);
     await client.setLimit('topicDiskLength', 65_536);
     await client.later({ n: 1202 });
-    void orders.feed('intake', client.place);
+    void orders.sink('intake', client.place);
     await cluster.advance(1000);
     expect(reports).toEqual([expect.stringMatching(/code=LIMIT_REACHED.*name=topicDiskLength/)]);
     expect((await receipts.info()).nextOffset).toBe(1200);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A command that a topic feeds. Its step is an `aeron.commit`, with the rights and the fencing of that call, which
+ * A command that a sink has sent. Its step is an `aeron.commit`, with the rights and the fencing of that call, which
  * takes effect together with the command. See ADR 274.
  */
 
@@ -9,8 +9,8 @@ import {
   type CallInput,
   type Command,
   type Failure,
-  type FeedStep,
   isRefusalByService,
+  type SinkStep,
 } from '@aeron/services/internal';
 import { type Execution, reject } from '../../machine/budgets.ts';
 import { consumerOf } from '../store/topic.ts';
@@ -23,7 +23,7 @@ const COMMIT = 'aeron.commit';
 export function applyStep(
   dependencies: TopicDependencies,
   session: ClientSession,
-  step: FeedStep,
+  step: SinkStep,
   runCommand: () => Execution,
 ): Execution {
   let advance = undefined as (() => void) | undefined;
@@ -57,7 +57,7 @@ export function refusalOfStep(
   return outcome?.code === null ? undefined : outcome;
 }
 
-function commitOf({ topic, consumer, epoch, to }: FeedStep) {
+function commitOf({ topic, consumer, epoch, to }: SinkStep) {
   const input: CallInput<typeof COMMIT> = { topic, consumer, epoch, offset: to, isLast: false };
   return { input, idempotencyKey: null };
 }
