@@ -81,7 +81,7 @@ export class HostileCaller {
   /** The ids that it waits for. A later answer still reaches its handler. */
   readonly #pending = new Set<number>();
   readonly #handlers = new Map<number, (outcome: Outcome) => void>();
-  #callerId = 0;
+  #clientId = 0;
   #nextId = 1;
   #round = 0;
   #progressMs = 0;
@@ -139,7 +139,7 @@ export class HostileCaller {
       return requestFields(
         kind === 'query'
           ? { type: QUERY, ...call }
-          : { type: COMMAND, ...call, callerId: this.#callerId, secret: SECRET, oldestPendingId, idempotencyKey },
+          : { type: COMMAND, ...call, clientId: this.#clientId, secret: SECRET, oldestPendingId, idempotencyKey },
       );
     };
   }
@@ -151,7 +151,7 @@ export class HostileCaller {
     this.#handlers.set(id, (outcome) => {
       if (outcome.code === null) {
         this.successes.push({ name, topic: known.topic });
-        this.#callerId = name === 'hello' ? Number(outcome.result) : this.#callerId;
+        this.#clientId = name === 'hello' ? Number(outcome.result) : this.#clientId;
         Object.assign(known, resultCodecOf(name).unpack(outcome.result));
         const { leased } = known as Partial<Received>;
         Object.assign(

@@ -10,7 +10,7 @@ const NUMBERS = [0, 1, -1, 2 ** 31, 2 ** 53 - 1, 2 ** 60, 0.5, Number.NaN];
 
 /** @param names of a command that changes nothing, and of a query. Both take a number. */
 export function typedPayloads(random: SeededRandom, names: { command: string; query: string }, maxLength: number) {
-  const callerIds = new WeakMap<HostileSession, unknown>();
+  const clientIds = new WeakMap<HostileSession, unknown>();
   let nextId = HELLO_ID + 1;
   const number = (): number => random.pick(NUMBERS);
   const name = (): string => String(random.nextInt32()).padEnd(random.pick([1, 255, 256]), 'n');
@@ -25,14 +25,14 @@ export function typedPayloads(random: SeededRandom, names: { command: string; qu
   return (session: HostileSession): Uint8Array => {
     const [answeredId, , result] = session.answer === undefined ? [] : (decode(session.answer) as unknown[]);
     if (answeredId === HELLO_ID) {
-      callerIds.set(session, result);
+      clientIds.set(session, result);
     }
-    const callerId = callerIds.get(session);
+    const clientId = clientIds.get(session);
     // It never releases an answer.
     const command = (key: string | null, value: unknown) => [
       1,
       nextId++,
-      callerId,
+      clientId,
       SECRET,
       0,
       key,
@@ -53,6 +53,6 @@ export function typedPayloads(random: SeededRandom, names: { command: string; qu
       () => [4, nextId++, name(), random.pick([0, number()])],
       () => [6, 0, [number()], 1, number(), 'code', number()],
     ];
-    return encode(callerId === undefined ? [0, HELLO_ID, 1, SECRET] : random.pick(requests)());
+    return encode(clientId === undefined ? [0, HELLO_ID, 1, SECRET] : random.pick(requests)());
   };
 }

@@ -155,7 +155,7 @@ describe('a command', () => {
     });
   });
 
-  it('of a forgotten caller is sent again only if no earlier copy can have run', async () => {
+  it('of a forgotten client is sent again only if no earlier copy can have run', async () => {
     await simulateService({ service: bankWith({ answerMemoryLength: 6000 }) }, async ({ cluster, connect }) => {
       const client = await connect();
       const other = await connect();
@@ -163,7 +163,7 @@ describe('a command', () => {
       await other.transfer(pay(2));
       muteCluster(cluster);
       const unanswered = other.transfer(pay(3));
-      // Two clients have no order, and this command must run before its caller is forgotten.
+      // Two clients have no order, and this command must run before its client is forgotten.
       await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
       const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
@@ -171,7 +171,7 @@ describe('a command', () => {
       cluster.leader?.kill();
       cluster.heal();
       expect(registration).toBeGreaterThan(0);
-      await expect(unanswered).rejects.toMatchObject({ code: 'CALLER_FORGOTTEN', outcome: 'unknown' });
+      await expect(unanswered).rejects.toMatchObject({ code: 'CLIENT_FORGOTTEN', outcome: 'unknown' });
       expect(await Promise.all([1, 2, 3].map((id) => client.applied(id)))).toEqual([1, 1, 1]);
     });
   });

@@ -24,7 +24,7 @@ export function fnv1a(hash: number, bytes: Uint8Array, start = 0, end = bytes.le
   return result;
 }
 
-// Typed services and topics use the following hashes for results, schema hashs, fingerprints and the keys of messages.
+// Typed services and topics use the following hashes for results, schema hashes, fingerprints and the keys of messages.
 
 /** Adds a 32-bit word to a hash. */
 export function mix(hash: number, word: number): number {

@@ -2,10 +2,10 @@
 /**
  * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See ADR 237.
  *
- *     service-files/SERVICE_ID/NAME.dat       the pieces
- *                              NAME.unverified it may be damaged, so a start verifies it
- *                              NAME.needed    the service can't go on without a damaged piece of it
- *                              reported       where other members have found damage in these files
+ *     service-files/SERVICE_ID/NAME.dat         the pieces
+ *                              NAME.unverified  it may be damaged, so a start verifies it
+ *                              NAME.needed      the service can't go on without a damaged piece of it
+ *                              reported         where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
 import { AeronError, type Files, FORMATS, refuseNewer, type Task } from '@aeron/core/internal';

@@ -97,7 +97,7 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
 export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullable<Service['shape']>['events']>>;
 
 /**
- * Registers a caller, and makes its client. Closing the client closes the transport.
+ * Registers with the service, and makes the client. Closing the client closes the transport.
  *
  * @param options bound the wait for the registration.
  * @returns `StandbyCalls` instead if the transport leads to a standby.

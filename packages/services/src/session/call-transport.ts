@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that a client needs from below: a way to a cluster, and a clock. Caller ids, stored answers, batches and loops
+ * All that a client needs from below: a way to a cluster, and a clock. Client ids, stored answers, batches and loops
  * lie above it, so they are the same for every transport. See ADR 252.
  */
 

@@ -44,7 +44,7 @@ import type { CallTransport } from './call-transport.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
-/** A service that keeps forgetting new callers has too little memory for answers. */
+/** A service that keeps forgetting new clients has too little memory for answers. */
 export const MAX_REGISTRATIONS = 3;
 /** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
 const MIN_ITEM_LENGTH = 64;
@@ -93,7 +93,7 @@ export interface CommandOptions extends CallOptions {
 export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'isLongPoll'> {}
 
 /** The service gives the id. The secret keeps other clients from using it. */
-export interface Caller {
+export interface Registration {
   readonly id: number;
   readonly secret: number;
 }
@@ -106,12 +106,12 @@ export class Calls {
   #oldestPendingId = 0;
   /** The last command that was made behind a long queue. */
   #behindUntilId = -1;
-  #caller: Caller | undefined;
-  /** The history that has given the caller its id. */
-  #callerHistoryId: string | undefined;
+  #registration: Registration | undefined;
+  /** The history that has given the client its id. */
+  #registrationHistoryId: string | undefined;
   #isRegistering = false;
-  /** The calls that wait for a caller, oldest first. */
-  readonly #unregistered = new Set<(caller: Caller) => void>();
+  /** The calls that wait for a registration, oldest first. */
+  readonly #unregistered = new Set<(registration: Registration) => void>();
 
   constructor(transport: CallTransport) {
     this.nowMs = transport.host.nowMs;
@@ -120,15 +120,15 @@ export class Calls {
   }
 
   /**
-   * Undefined if the next command has to register first. A restored cluster may not know the caller, and its refusal of
-   * a command that was sent twice would leave the outcome unknown.
+   * Undefined if the next command has to register first. A restored cluster may not know the client id, and its refusal
+   * of a command that was sent twice would leave the outcome unknown.
    */
-  get caller(): Caller | undefined {
-    return this.#callerHistoryId === this.#transport.historyId() ? this.#caller : undefined;
+  get registration(): Registration | undefined {
+    return this.#registrationHistoryId === this.#transport.historyId() ? this.#registration : undefined;
   }
 
   /** Gets an id that outlives sessions. The calls that wait for it go on in the order in which they came. */
-  register(wait: () => CallOptions): Promise<Caller> {
+  register(wait: () => CallOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
       this.#unregistered.add(resolve);
       this.#registerFor(resolve, wait).catch((error) => {
@@ -138,7 +138,7 @@ export class Calls {
     });
   }
 
-  async #registerFor(waiter: (caller: Caller) => void, wait: () => CallOptions): Promise<void> {
+  async #registerFor(waiter: (registration: Registration) => void, wait: () => CallOptions): Promise<void> {
     // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
     while (this.#isRegistering && this.#unregistered.has(waiter)) {
       await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
@@ -148,22 +148,22 @@ export class Calls {
     }
     this.#isRegistering = true;
     try {
-      const caller = this.caller ?? (await this.#hello(wait()));
+      const registration = this.registration ?? (await this.#hello(wait()));
       const historyId = this.#transport.historyId();
-      // The caller stays unknown until all have gone on, or a call from a microtask in between would pass them.
+      // The registration stays unknown until all have gone on, or a call from a microtask in between would pass them.
       while (this.#unregistered.size > 0) {
-        this.#unregistered.forEach((resolve) => void resolve(caller));
+        this.#unregistered.forEach((resolve) => void resolve(registration));
         this.#unregistered.clear();
         await Promise.resolve();
       }
-      this.#caller = caller;
-      this.#callerHistoryId = historyId;
+      this.#registration = registration;
+      this.#registrationHistoryId = historyId;
     } finally {
       this.#isRegistering = false;
     }
   }
 
-  async #hello(options: CallOptions): Promise<Caller> {
+  async #hello(options: CallOptions): Promise<Registration> {
     const { host } = this.#transport;
     const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
     const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
@@ -172,14 +172,14 @@ export class Calls {
 
   /**
    * @param schema undefined for a command about topics, whose input is plain data already.
-   * @param pinned the command is sent only under this caller, and fails if the service has forgotten that.
+   * @param pinned the command is sent only under this registration, and fails if the service has forgotten that.
    */
   async command(
     name: string,
     schema: Schema | undefined,
     input: unknown,
     options: CommandOptions & { readonly step?: SinkStep } = {},
-    pinned?: Caller,
+    pinned?: Registration,
   ): Promise<unknown> {
     const { idempotencyKey = null, step, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
@@ -193,21 +193,21 @@ export class Calls {
     let forgottenCount = 0;
     let command: Bytes | undefined;
     for (let attempt = 1; ; attempt++) {
-      const known = pinned ?? this.caller;
+      const known = pinned ?? this.registration;
       const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
         // The caller may change the bytes of its input while this call waits.
         plain = command === undefined ? detached(plain) : inputOf(command);
       }
-      const caller = known ?? (await this.#registerUntil(deadlineMs, signal));
+      const registration = known ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
       this.#advanceOldest(id);
       this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
       const fields = requestFields({
         type: COMMAND,
         id,
-        callerId: caller.id,
-        secret: caller.secret,
+        clientId: registration.id,
+        secret: registration.secret,
         oldestPendingId: this.#oldestPendingId,
         idempotencyKey,
         step,
@@ -238,11 +238,11 @@ export class Calls {
         // The answer may be that of an earlier leader, while the next one runs the copy.
         return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
       }
-      if (answer.code !== 'CALLER_FORGOTTEN') {
+      if (answer.code !== 'CLIENT_FORGOTTEN') {
         return resultOf(name, answer, 'not-applied');
       }
-      this.#caller = this.#caller === caller ? undefined : this.#caller;
-      // An earlier copy may have been applied before the service forgot this caller.
+      this.#registration = this.#registration === registration ? undefined : this.#registration;
+      // An earlier copy may have been applied before the service forgot this client.
       if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
@@ -278,7 +278,7 @@ export class Calls {
     return writer.message(start, writer.length, commands.length);
   }
 
-  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Caller> {
+  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Registration> {
     return this.register(() => ({ signal, timeoutMs: this.#remainingMs(deadlineMs) }));
   }
 

@@ -5,7 +5,13 @@
  */
 
 import { type Bytes, fail } from '@aeron/base/internal';
-import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
+import {
+  type CallOptions,
+  DEFAULT_TIMEOUT_MS,
+  durationOf,
+  MAX_REGISTRATIONS,
+  type Registration,
+} from '../session/calls.ts';
 import { BYTES } from '../wire/bytes.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { isPackedAt } from '../wire/records.ts';
@@ -51,11 +57,11 @@ export class Producer {
   readonly #topic: string;
   /** The batches that have not been sent, oldest first. */
   #queue: Batch[] = [];
-  /** Those that have to be sent again, under a new caller. */
+  /** Those that have to be sent again, under a new client id. */
   #refused: Batch[] = [];
   #sentCount = 0;
-  /** All batches on their way have this caller. Otherwise a later one could pass one that the service refuses. */
-  #caller: Caller | undefined;
+  /** All batches on their way have this client id. Otherwise a later one could pass one that the service refuses. */
+  #registration: Registration | undefined;
   /** Whether a microtask or a registration will send. */
   #isWaiting = false;
   #onIdle: (() => void) | undefined;
@@ -137,12 +143,12 @@ export class Producer {
     }
     if (this.#sentCount === 0) {
       this.#queue = this.#refused.length === 0 ? this.#queue : [...this.#refused.splice(0), ...this.#queue];
-      this.#caller = this.#link.calls.caller;
+      this.#registration = this.#link.calls.registration;
     }
     if (this.#queue.length === 0 && this.#sentCount === 0) {
       this.#link.beforeClose.delete(this.#drain);
       this.#onIdle?.();
-    } else if (this.#caller === undefined) {
+    } else if (this.#registration === undefined) {
       this.#isWaiting = true;
       this.#link.calls
         .register(() => ({}))
@@ -166,10 +172,12 @@ export class Producer {
     batch.attemptCount++;
     const options =
       deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
-    this.#link.calls.command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#caller).then(
-      (result) => this.#onAnswered(() => confirm(entries, PUBLISH_RESULT.unpack(result))),
-      (error) => this.#onAnswered(() => this.#onError(batch, error)),
-    );
+    this.#link.calls
+      .command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#registration)
+      .then(
+        (result) => this.#onAnswered(() => confirm(entries, PUBLISH_RESULT.unpack(result))),
+        (error) => this.#onAnswered(() => this.#onError(batch, error)),
+      );
   }
 
   /**
@@ -192,7 +200,7 @@ export class Producer {
 
   #onError(batch: Batch, error: CallError): void {
     if (
-      hasCode(error, 'CALLER_FORGOTTEN') &&
+      hasCode(error, 'CLIENT_FORGOTTEN') &&
       error.outcome === 'not-applied' &&
       batch.attemptCount < MAX_REGISTRATIONS
     ) {

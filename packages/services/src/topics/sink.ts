@@ -22,7 +22,7 @@ const MAX_WAIT_MS = 10_000;
 /** These are a part of normal operation. */
 const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These say nothing against the message, so the sink warns, and tries again. */
-const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'HISTORY_CHANGED', 'CALLER_FORGOTTEN'];
+const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'HISTORY_CHANGED', 'CLIENT_FORGOTTEN'];
 /** After these, the name is no longer ours, or the cluster frees it with the session. */
 const RELEASED_CODES = [
   ...PASSING_CODES,

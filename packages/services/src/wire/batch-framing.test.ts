@@ -13,7 +13,7 @@ it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands an
     [1, 2 ** 40, 7, 2 ** 52 + 1, 300, 'key', name, { list: [1n, 0.5] }],
     [1, 0, 7, 1, 0, null, [name, 'traceparent']],
     requestFields({ ...call, type: QUERY }),
-    requestFields({ ...call, type: COMMAND, callerId: 1, secret: 2, oldestPendingId: 3, idempotencyKey: null }),
+    requestFields({ ...call, type: COMMAND, clientId: 1, secret: 2, oldestPendingId: 3, idempotencyKey: null }),
   ];
   expect(new Set(requests.map((request) => kindIn(bytesOf(request))))).toEqual(new Set([kindOf(Buffer.from(name))]));
 });

@@ -147,7 +147,7 @@ const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
 export const BUILT_IN_CALLS = {
   hello: {
     kind: 'request',
-    doc: 'Registers a caller, whose answers the service then stores.',
+    doc: 'Registers a client, whose answers the service then stores.',
     fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
     result: plain<number>('the id of the caller'),
     right: 'none',

@@ -21,7 +21,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   DISK_FULL: 'No majority has the free space of `aeron.cluster.storage.reserve`. Reading and deleting still work.',
   NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
   NOT_READY: 'Not all members run the version to activate, or not all were asked for the messages to give up.',
-  CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
+  CLIENT_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
   UNKNOWN_TOPIC: 'There is no such topic, or it was deleted.',
   UNKNOWN_CONSUMER: 'The topic has no such consumer, or it was dropped.',
   MESSAGES_GONE: 'Retention has deleted the next message of the loop.',
@@ -29,7 +29,8 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
   INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
   FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
-  OUT_OF_ORDER: 'A later publish of this client has been applied already, or a sunk message is not the next one.',
+  OUT_OF_ORDER:
+    'A later publish of this client has been applied already, or the message of a sink is not the next one.',
   HISTORY_CHANGED:
     'The cluster was restored or founded anew while the call waited, or it lacks the messages before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
@@ -45,7 +46,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
 /** A code of the layer itself. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/** Whether the code is the service's own answer to a valid command. A sunk message that gets it is done. */
+/** Whether the code is the service's own answer to a valid command. A sink is then done with its message. */
 export function isRefusalByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }

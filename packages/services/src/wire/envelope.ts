@@ -65,7 +65,7 @@ export interface SinkStep {
 
 export interface Command extends HandlerCall {
   readonly type: typeof COMMAND;
-  readonly callerId: number;
+  readonly clientId: number;
   readonly secret: number;
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
@@ -227,7 +227,7 @@ type RequestFields =
   | readonly [
       type: typeof COMMAND,
       id: number,
-      callerId: number,
+      clientId: number,
       secret: number,
       oldestPendingId: number,
       keyOrStep: string | SinkStep | null,
@@ -248,12 +248,12 @@ export function decodeRequest(message: unknown): Request | undefined {
   switch (message[0]) {
     case COMMAND: {
       // Unlike an array pattern, this needs no iterator. Each command passes here on each member.
-      const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
+      const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
       const idempotencyKey = typeof once === 'string' ? once : null;
       const step = typeof once === 'string' || once === null ? undefined : once;
       const name = typeof called === 'string' ? called : called[0];
       const traceparent = typeof called === 'string' ? undefined : called[1];
-      return { type: COMMAND, id, callerId, secret, oldestPendingId, idempotencyKey, step, name, traceparent, input };
+      return { type: COMMAND, id, clientId, secret, oldestPendingId, idempotencyKey, step, name, traceparent, input };
     }
     case QUERY: {
       const [type, id, called, input] = message;
@@ -282,9 +282,9 @@ export function decodeRequest(message: unknown): Request | undefined {
 export function requestFields(request: Request): RequestFields {
   switch (request.type) {
     case COMMAND: {
-      const { type, id, callerId, secret, oldestPendingId, idempotencyKey, step, input } = request;
+      const { type, id, clientId, secret, oldestPendingId, idempotencyKey, step, input } = request;
       return endingWith(
-        [type, id, callerId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(request)],
+        [type, id, clientId, secret, oldestPendingId, step ?? idempotencyKey, callNameOf(request)],
         input,
       );
     }
@@ -305,7 +305,7 @@ export function requestFields(request: Request): RequestFields {
 
 /** The parts of an encoded command in which that field is replaced. @param value in MessagePack. */
 export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uint8Array[] {
-  const start = skipPackedValues(command, 1, command.length, 4); // type, id, callerId and secret
+  const start = skipPackedValues(command, 1, command.length, 4); // type, id, clientId and secret
   return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
 }
 

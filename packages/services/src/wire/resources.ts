@@ -6,7 +6,7 @@
 
 export interface ResourceRow {
   readonly what: string;
-  /** For whose share it counts. */
+  /** For whose quota it counts. */
   readonly owner: string;
   /** A fixed limit, or a description of the default of one that can be set. */
   readonly limit: number | string;

@@ -114,7 +114,7 @@ describe('the envelope', () => {
     needsActivation: true,
     engineLevel: 4,
   };
-  const command = { type: 1, id: 9, callerId: 2, secret: 3, oldestPendingId: 4, name: 'a' };
+  const command = { type: 1, id: 9, clientId: 2, secret: 3, oldestPendingId: 4, name: 'a' };
   it.each([
     [[0, 9, 1, 5], { type: 0, id: 9, protocolVersion: 1, secret: 5 }],
     [[1, 9, 2, 3, 4, null, 'a'], { ...command, idempotencyKey: null }],

@@ -102,22 +102,22 @@ export class Commands {
 
   /**
    * @param refused if given, the command does not run, and this is its outcome.
-   * @returns undefined for a late repetition of a command whose caller no longer waits for the answer.
+   * @returns undefined for a late repetition of a command whose client no longer waits for the answer.
    */
   #apply(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
-    const { id, callerId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
+    const { id, clientId, secret, oldestPendingId, idempotencyKey: key, step, name, input } = command;
     const { executor, replies, state } = this.#dependencies;
-    const { callers, keys } = state;
+    const { clients, keys } = state;
     const { nowMs, rules } = executor;
     const identity = identityOf(session);
-    const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
-    if (caller === undefined) {
-      return packed(refusal('CALLER_FORGOTTEN', forgotten(callerId).message));
+    const client = clients.onCommand(clientId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
+    if (client === undefined) {
+      return packed(refusal('CLIENT_FORGOTTEN', forgotten(clientId).message));
     }
-    if (id < caller.oldestPendingId) {
+    if (id < client.oldestPendingId) {
       return undefined;
     }
-    const stored = callers.answerOf(caller, id);
+    const stored = clients.answerOf(client, id);
     if (stored !== undefined) {
       return restored(stored);
     }
@@ -125,7 +125,7 @@ export class Commands {
     const call = callOf('commands', command, identity, key);
     const apply = (): Execution => {
       if (isBuiltInCommand(name)) {
-        return this.#topics.applyCommand(session, caller, name, command);
+        return this.#topics.applyCommand(session, client, name, command);
       }
       if (step !== undefined) {
         return applyStep(this.#dependencies, session, step, () => executor.apply('commands', name, input, identity));
@@ -136,10 +136,10 @@ export class Commands {
     };
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
     this.hasRun ||= execution.hasRun === true;
-    // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
+    // Refusals are stored too. Otherwise a second copy could succeed after the client was told "not applied".
     const outcome = execution.packed ?? packed(execution);
-    callers.store(caller, id, storable(outcome));
-    callers.trim(identity, nowMs, rules.limits);
+    clients.store(client, id, storable(outcome));
+    clients.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
     replies.track(execution, name);
     return outcome;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Registers callers. A client sends a hello before its first command, and gets the id that its commands carry. */
+/** Registers clients. A client sends a hello before its first command, and gets the id that its commands carry. */
 
 import type { ClientSession } from '@aeron/cluster';
 import { FORMATS, fail, newerVersion } from '@aeron/core/internal';
@@ -10,7 +10,7 @@ import type { RequestDependencies } from './executor.ts';
 export function onHello(dependencies: RequestDependencies, session: ClientSession, hello: Hello): void {
   const { id, protocolVersion, secret } = hello;
   const { executor, replies, state } = dependencies;
-  const { scalars, callers, earlyHellos } = state;
+  const { scalars, clients, earlyHellos } = state;
   const newer = newerVersion(FORMATS.envelope, protocolVersion);
   if (newer !== undefined) {
     // The answer names our protocol version, so that a newer client can repeat its hello in that version.
@@ -22,9 +22,9 @@ export function onHello(dependencies: RequestDependencies, session: ClientSessio
     earlyHellos.set(session.id, hello);
   } else {
     const { nowMs } = executor;
-    callers.add(++scalars.lastCallerId, identityOf(session), secret, nowMs);
-    callers.trim(identityOf(session), nowMs, executor.rules.limits);
-    replies.answer(session, id, { code: null, result: scalars.lastCallerId });
+    clients.add(++scalars.lastClientId, identityOf(session), secret, nowMs);
+    clients.trim(identityOf(session), nowMs, executor.rules.limits);
+    replies.answer(session, id, { code: null, result: scalars.lastClientId });
   }
 }
 

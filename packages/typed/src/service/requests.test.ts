@@ -80,10 +80,10 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   };
   beforeFirstVersion.forEach((message) => void send(message));
   requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29, 1]);
-  const callerId = send([0, 0, 1, SECRET])?.[2];
+  const clientId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
-    send([1, nextId, callerId, SECRET, nextId++, null, name, input])?.slice(1);
+    send([1, nextId, clientId, SECRET, nextId++, null, name, input])?.slice(1);
   /** A caller with an identity of its own. */
   const callerOf = (principal: string) => {
     const id = send([0, 0, 1, SECRET], principal)?.[2];
@@ -92,7 +92,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   };
   compared.length = 0;
   const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message, 100, false);
-  return { screen, send, call, callerId, callerOf, answers, compared, state, cluster };
+  return { screen, send, call, clientId, callerOf, answers, compared, state, cluster };
 }
 
 describe('the service', () => {
@@ -112,17 +112,17 @@ describe('the service', () => {
   });
 
   it('answers a copy from memory, and ignores one that comes after its answer was dropped', () => {
-    const { send, callerId } = start(counter);
+    const { send, clientId } = start(counter);
     const add = (id: number, oldestPendingId: number) =>
-      send([1, id, callerId, SECRET, oldestPendingId, null, 'add', '1']);
+      send([1, id, clientId, SECRET, oldestPendingId, null, 'add', '1']);
     expect([add(1, 1), add(1, 1), add(2, 2), add(1, 1)]).toEqual([[1, null, 1], [1, null, 1], [2, null, 2], undefined]);
-    expect(send([1, 1, 4711, SECRET, 1, null, 'add', '1'])?.[1]).toBe('CALLER_FORGOTTEN');
+    expect(send([1, 1, 4711, SECRET, 1, null, 'add', '1'])?.[1]).toBe('CLIENT_FORGOTTEN');
     expect(send([2, 9, 'get'])).toEqual([9, null, 2]);
   });
 
   it('runs each command of a list by itself, and answers in lists that fit the shortest term', () => {
-    const { send, callerId, answers } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
-    const command = (id: number, name: string, input: unknown) => [1, id, callerId, SECRET, 1, null, name, input];
+    const { send, clientId, answers } = start(counter.command('text', v.number(), (_, length) => 'x'.repeat(length)));
+    const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = [command(1, 'add', '1'), command(2, 'add', 5), [5, 3], command(1, 'add', '1'), command(4, 'add', '1')];
     expect(send(list)?.map((each) => (each as unknown[]).slice(0, 3))).toEqual([
       [1, null, 1],
@@ -137,15 +137,15 @@ describe('the service', () => {
   });
 
   it('lets no other client read the answers of a caller, or suppress its commands', () => {
-    const { send, call, callerId } = start(counter);
+    const { send, call, clientId } = start(counter);
     call('add', '7');
-    expect(send([0, 0, 1, 99])?.[2]).not.toBe(callerId);
+    expect(send([0, 0, 1, 99])?.[2]).not.toBe(clientId);
     for (const [id, oldestPendingId] of [
       [1, 1],
       [2, 2],
       [1000, 1000],
     ]) {
-      expect(send([1, id, callerId, 99, oldestPendingId, null, 'add', '1'])?.[1]).toBe('CALLER_FORGOTTEN');
+      expect(send([1, id, clientId, 99, oldestPendingId, null, 'add', '1'])?.[1]).toBe('CLIENT_FORGOTTEN');
     }
     expect(call('add', '1')).toEqual([null, 8]);
   });
@@ -158,9 +158,9 @@ describe('the service', () => {
   });
 
   it('answers a query in the same way on both paths, and runs no command that is marked as a query', () => {
-    const { send, call, callerId } = start(counter);
+    const { send, call, clientId } = start(counter);
     call('add', '3');
-    expect(send([1, 5, callerId, SECRET, 5, null, 'add', '1'], '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
+    expect(send([1, 5, clientId, SECRET, 5, null, 'add', '1'], '', 'onQuery')?.[1]).toBe('INVALID_MESSAGE');
     expect([send([2, 6, 'get'], '', 'onQuery'), send([2, 6, 'get'])]).toEqual([
       [6, null, 3],
       [6, null, 3],
@@ -169,14 +169,14 @@ describe('the service', () => {
   });
 
   it('refuses a newer envelope by name, registers nobody, and says which version to use', () => {
-    const { send, callerId } = start(counter);
+    const { send, clientId } = start(counter);
     expect(send([0, 7, 2, SECRET])).toEqual([
       7,
       'FORMAT_TOO_NEW',
       expect.stringContaining('aeron-envelope version=2'),
       1,
     ]);
-    expect(send([0, 8, 1, SECRET])).toEqual([8, null, Number(callerId) + 1]);
+    expect(send([0, 8, 1, SECRET])).toEqual([8, null, Number(clientId) + 1]);
   });
 
   it('takes an announcement only from a member', () => {
@@ -223,8 +223,8 @@ describe('work', () => {
   });
 
   it('is limited for a list, however often it repeats a heavy command or a long answer', () => {
-    const { send, callerId, answers } = start(service);
-    const command = (id: number, name: string, input: unknown) => [1, id, callerId, SECRET, 1, null, name, input];
+    const { send, clientId, answers } = start(service);
+    const command = (id: number, name: string, input: unknown) => [1, id, clientId, SECRET, 1, null, name, input];
     const list = send([1, 2, 3, 4, 5].map((id) => command(id, 'fill', 40))) as unknown[][];
     expect(list.map(([, code]) => code)).toEqual([null, null, null, 'NOT_STARTED', 'NOT_STARTED']);
     send(Array(1000).fill(command(9, 'text', 400_000)));
@@ -258,8 +258,8 @@ describe('screening', () => {
     const service = base
       .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
       .allow('once', ({ state }) => !state.rows.has('done'));
-    const { answers, callerId, screen, send } = start(service);
-    const command = (id: number, key: string | null) => [1, id, callerId, SECRET, 0, key, 'once'];
+    const { answers, clientId, screen, send } = start(service);
+    const command = (id: number, key: string | null) => [1, id, clientId, SECRET, 0, key, 'once'];
     expect(send(command(1, 'key'))).toEqual([1, null]);
     const messages = [command(1, null), command(2, 'key'), [command(3, null), command(1, null)], command(3, null)];
     expect(messages.map(screen)).toEqual([false, true, false, false]);
@@ -361,22 +361,22 @@ describe('the members', () => {
   });
 
   it('ask for no timer before the entry has ended, because it may be skipped', () => {
-    const { send, callerId, compared } = start(
+    const { send, clientId, compared } = start(
       base
         .timer('ring', v.void(), () => undefined)
         .command('set', v.void(), ({ after }) => after(1).ring())
         .command('hang', v.void(), () => compared.push('hangs')),
     );
-    send(['set', 'hang'].map((name, id) => [1, id, callerId, SECRET, 0, null, name]));
+    send(['set', 'hang'].map((name, id) => [1, id, clientId, SECRET, 0, null, name]));
     expect(compared.slice(0, 2)).toEqual(['hangs', 'timer 1']);
   });
 
   it('drop only some expired keys in one entry', () => {
-    const { send, callerId, state, cluster } = start(base.command('run', v.void(), () => 1));
+    const { send, clientId, state, cluster } = start(base.command('run', v.void(), () => 1));
     for (let key = 0; key < 12_000; key++) {
       state.keys.add({ owner: '' }, `${key}`, { outcome: encode([null]), callHash: 0, timeMs: 0 });
     }
-    const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, callerId, SECRET, 0, null, 'run']);
+    const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, clientId, SECRET, 0, null, 'run']);
     send(list(0));
     expect(state.keys.get({ owner: '' }, '1000')).toBeDefined();
     cluster.time += 1000;

@@ -70,7 +70,7 @@ it('an announcement needs the secret, even from a member', () => {
 describe('a command', () => {
   it('needs a known name, and a caller of the same identity with its secret', () => {
     const { service, ann } = start();
-    const forgotten = refused('CALLER_FORGOTTEN', 'callerId=1');
+    const forgotten = refused('CLIENT_FORGOTTEN', 'clientId=1');
     expect(ann.screen(ann.command('steal'))).toMatchObject(refused('UNKNOWN_CALL', 'among the commands', 'not-logged'));
     expect(ann.screen(ann.command('order', 1, { secret: 1 }))).toMatchObject(forgotten);
     expect(service.connect('eve').screen(ann.command('order'))).toMatchObject(forgotten);

@@ -49,7 +49,7 @@ export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not 
 const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 /** These calls about consumers let retention delete. */
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
-const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers callers too often');
+const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers clients too often');
 
 /** What screening says about one request. */
 type Verdict =
@@ -64,8 +64,8 @@ type Verdict =
 /** @returns undefined for a query that waits. */
 type QueryAnswerer = (session: ClientSession, request: Request) => Outcome | undefined;
 
-export function forgotten(callerId: number): Failure {
-  return failure('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
+export function forgotten(clientId: number): Failure {
+  return failure('CLIENT_FORGOTTEN', `no client has this id and secret: clientId=${clientId}`);
 }
 
 export class Screening {
@@ -184,13 +184,13 @@ export class Screening {
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
   #verdictOfCommand(session: ClientSession, command: Command): Verdict {
     const identity = identityOf(session);
-    const { id, callerId, secret, idempotencyKey, name, input } = command;
+    const { id, clientId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
-    const caller = state.callers.find(callerId, identity, secret);
-    if (caller === undefined || id < caller.oldestPendingId) {
-      return { kind: 'answered', outcome: caller === undefined ? forgotten(callerId) : undefined };
+    const client = state.clients.find(clientId, identity, secret);
+    if (client === undefined || id < client.oldestPendingId) {
+      return { kind: 'answered', outcome: client === undefined ? forgotten(clientId) : undefined };
     }
-    const stored = state.callers.answerOf(caller, id);
+    const stored = state.clients.answerOf(client, id);
     const hasKey = idempotencyKey !== null && state.keys.get({ owner: identity }, idempotencyKey) !== undefined;
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn

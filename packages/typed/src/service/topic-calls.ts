@@ -12,7 +12,7 @@ import {
 } from '@aeron/services/internal';
 import { type Execution, refusal } from '../machine/budgets.ts';
 import type { Usage } from '../machine/caller-quotas.ts';
-import type { Caller } from '../state/service-state.ts';
+import type { RegisteredClient } from '../state/service-state.ts';
 import { applyBuiltIn } from '../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../topics/service/built-in-queries.ts';
 import { offerLeaderEntries } from '../topics/service/leader-entries.ts';
@@ -42,13 +42,13 @@ export class TopicCalls {
     return this.#readers.quotas.usage(RESOURCES.readers.limit);
   }
 
-  applyCommand(session: ClientSession, caller: Caller, name: BuiltInCommand, command: Command): Execution {
+  applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
     // A publish that one leader refused before logging it can reach the next leader after a later publish.
-    if (name === PUBLISH && id < caller.lastPublishId) {
+    if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
     }
-    caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
+    client.lastPublishId = name === PUBLISH ? id : client.lastPublishId;
     const execution = applyBuiltIn(this.#dependencies, session, name, command);
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
       this.#listener.onLoss?.();

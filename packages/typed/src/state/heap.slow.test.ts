@@ -95,13 +95,13 @@ it.each([...Object.keys(SHAPES).map((shape) => [shape, 'row']), ...KEPT_SHAPES.m
   },
 );
 
-describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
+describe.each(['keys', 'clients'] as const)('what the %s keep', (part) => {
   // They keep bytes, so only the length of a result matters.
   it.each(['a number', 'an order', 'long bytes'])('of %s takes less than twice what is counted', (shape) => {
-    let caller: ReturnType<ServiceState['callers']['add']> | undefined;
+    let client: ReturnType<ServiceState['clients']['add']> | undefined;
     const ratio = ratioOf((executor, state, index) => {
       const stored = storable(packed(executor.apply('commands', 'echo', inputOf(shape, index))));
-      caller ??= state.callers.add(1, '', 0, 0);
+      client ??= state.clients.add(1, '', 0, 0);
       if (part === 'keys') {
         state.keys.add({ owner: '' }, received(`key-${index}`) as string, {
           outcome: stored,
@@ -109,7 +109,7 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
           timeMs: 1.7e12 + index,
         });
       } else {
-        state.callers.store(caller, index, stored);
+        state.clients.store(client, index, stored);
       }
       return state[part].quotas.usage(1).used;
     });
@@ -139,15 +139,15 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
   ]);
 });
 
-it('callers that once had many answers take less than twice what is counted', () => {
+it('clients that once had many answers take less than twice what is counted', () => {
   const outcome = new Uint8Array(40);
-  const ratio = ratioOf((_, { callers }, index) => {
-    const caller = callers.add(index, '', 0, 0);
+  const ratio = ratioOf((_, { clients }, index) => {
+    const client = clients.add(index, '', 0, 0);
     for (let id = 0; id < 200; id++) {
-      callers.store(caller, id, outcome);
+      clients.store(client, id, outcome);
     }
-    callers.onCommand(index, '', 0, 199, 0);
-    return callers.quotas.usage(1).used;
+    clients.onCommand(index, '', 0, 199, 0);
+    return clients.quotas.usage(1).used;
   });
   expect(ratio).toBeLessThan(2);
 });

@@ -60,7 +60,7 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
   reserveLength: 'reserveLength',
   operatorLimits: ['operatorLimits', 'keys are data'],
   diskLevel: 'diskLevel',
-  lastCallerId: 'lastCallerId',
+  lastClientId: 'lastClientId',
   lastTimerId: 'lastTimerId',
   nextKeySweepMs: 'nextKeySweepMs',
   lastTopicId: 'lastTopicId',
@@ -93,7 +93,7 @@ export class ServiceState {
     operatorLimits: {} as LimitInfo['operatorLimits'],
     /** As the leader of this term has logged it. */
     diskLevel: DISK_OK as DiskLevel,
-    lastCallerId: 0,
+    lastClientId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
     lastTopicId: 0,
@@ -103,7 +103,7 @@ export class ServiceState {
   readonly work = new Work();
   /** A migration replaces it. */
   tables = new TableStore(this.work);
-  readonly callers = new Callers(this.work);
+  readonly clients = new RegisteredClients(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
   readonly topics: Topics;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
@@ -136,7 +136,7 @@ export class ServiceState {
       [['postponedTimers'], [...this.postponedTimers].entries()],
       [['announcements'], announcements],
       [['earlyHellos'], earlyHellos],
-      ...this.callers.sections(),
+      ...this.clients.sections(),
       ...this.keys.sections(),
       ...topicSections(this.topics),
       ...this.tables.sections(),
@@ -168,7 +168,7 @@ export class ServiceState {
     const { limits } = rules;
     return {
       tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
-      answerMemoryLength: this.callers.quotas.usage(limits.answerMemoryLength),
+      answerMemoryLength: this.clients.quotas.usage(limits.answerMemoryLength),
       ...topicUsage(this, rules),
     };
   }
@@ -209,10 +209,10 @@ export class ServiceState {
           assert(hello?.type === HELLO, 'the snapshot has another request in place of a hello');
           this.earlyHellos.set(sessionId, hello);
         };
-      case 'callers':
-        return this.callers.load;
+      case 'clients':
+        return this.clients.load;
       case 'answers':
-        return this.callers.answerLoader(Number(detail));
+        return this.clients.answerLoader(Number(detail));
       case 'keys':
         return this.keys.loader(detail, owners);
       case 'table':
@@ -227,14 +227,14 @@ function refuseSection(kind: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
 }
 
-// Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
-// them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
+// Makes a repeated command harmless. A client outlives its sessions. Its answers are kept until it says that it has
+// them. A client that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
 
-export interface Caller {
+export interface RegisteredClient {
   readonly identity: string;
-  /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
+  /** Chosen by the client. Without it, one client could read the answers of another, or suppress its commands. */
   readonly secret: number;
-  /** The caller waits for no command below this id. */
+  /** The client waits for no command below this id. */
   oldestPendingId: number;
   /** When it was last heard of. */
   timeMs: number;
@@ -252,74 +252,74 @@ type StoredCaller = readonly [
   lastPublishId: number,
 ];
 
-class Callers {
+class RegisteredClients {
   readonly quotas = new CallerQuotas();
   readonly #work: Work;
-  /** Ordered by last activity, the longest silent caller first. */
-  readonly #callers = new Map<number, Caller>();
-  /** The same for each identity, so that finding its silent callers does not visit those of others. */
+  /** Ordered by last activity, the longest silent client first. */
+  readonly #clients = new Map<number, RegisteredClient>();
+  /** The same for each identity, so that finding its silent clients does not visit those of others. */
   readonly #idsByIdentity = new Map<string, Set<number>>();
-  /** The caller that was appended last, so it need not move. */
-  #last: Caller | undefined;
+  /** The client that was appended last, so it need not move. */
+  #last: RegisteredClient | undefined;
 
   constructor(work: Work) {
     this.#work = work;
   }
 
   sections(): Section[] {
-    const callers = [...this.#callers];
+    const clients = [...this.#clients];
     return [
       [
-        ['callers'],
-        callers.map(([id, each]) => [
+        ['clients'],
+        clients.map(([id, each]) => [
           id,
           [each.identity, each.secret, each.oldestPendingId, each.timeMs, each.lastPublishId],
         ]),
       ],
-      ...callers.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
+      ...clients.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
     ];
   }
 
   readonly load: RowLoader<number, StoredCaller> = (
-    callerId,
+    clientId,
     [identity, secret, oldestPendingId, timeMs, lastPublishId],
   ) => {
-    Object.assign(this.add(callerId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
+    Object.assign(this.add(clientId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
   };
 
-  answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
-    return (_key, [id, , outcome]) => this.store(this.#known(callerId), id, outcome);
+  answerLoader(clientId: number): RowLoader<Uint8Array, StoredRecord> {
+    return (_key, [id, , outcome]) => this.store(this.#known(clientId), id, outcome);
   }
 
-  add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
-    const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
-    this.#append(callerId, caller);
-    // That bounds the number of callers, and with it the sections of a snapshot.
+  add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
+    const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
+    this.#append(clientId, client);
+    // That bounds the number of clients, and with it the sections of a snapshot.
     this.quotas.add(identity, QUEUE_LENGTH);
-    return caller;
+    return client;
   }
 
-  /** It changes nothing. @returns undefined unless identity and secret are those of the caller. */
-  find(callerId: number, identity: string, secret: number) {
-    const caller = this.#callers.get(callerId);
-    return caller?.secret === secret && caller.identity === identity ? caller : undefined;
+  /** It changes nothing. @returns undefined unless identity and secret are those of the client. */
+  find(clientId: number, identity: string, secret: number) {
+    const client = this.#clients.get(clientId);
+    return client?.secret === secret && client.identity === identity ? client : undefined;
   }
 
-  /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
-  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
-    const caller = this.find(callerId, identity, secret);
-    if (caller === undefined) {
+  /** A client has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
+  onCommand(clientId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
+    const client = this.find(clientId, identity, secret);
+    if (client === undefined) {
       return undefined;
     }
-    if (caller.timeMs !== nowMs && caller !== this.#last) {
-      this.#remove(callerId, caller);
-      this.#append(callerId, caller);
+    if (client.timeMs !== nowMs && client !== this.#last) {
+      this.#remove(clientId, client);
+      this.#append(clientId, client);
     }
-    caller.timeMs = nowMs;
-    caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
-    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that
+    client.timeMs = nowMs;
+    client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
+    // Answers go in the order of their commands. If a client's ids do not rise, some stay longer, and are counted that
     // long.
-    const { answers } = caller;
+    const { answers } = client;
     const { memoryLength } = answers;
     for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
       this.#work.total++;
@@ -327,65 +327,65 @@ class Callers {
     if (answers.memoryLength < memoryLength) {
       this.quotas.add(identity, answers.memoryLength - memoryLength);
     }
-    return caller;
+    return client;
   }
 
   /** @returns what `store` has got. */
-  answerOf({ answers }: Caller, id: number): Uint8Array | undefined {
+  answerOf({ answers }: RegisteredClient, id: number): Uint8Array | undefined {
     const record = id > answers.highestRank ? undefined : answers.get(id);
     return record && keyRecordOf(record).outcome;
   }
 
-  store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {
+  store({ identity, answers }: RegisteredClient, id: number, outcome: Uint8Array): void {
     const { memoryLength } = answers;
     answers.add(id, id, 0, outcome);
     this.quotas.add(identity, answers.memoryLength - memoryLength);
   }
 
   /**
-   * Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this
+   * Forgets the longest silent clients: those of anybody that has gone while room is short, then those of this
    * identity.
    */
   trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
     if (quotas.isFull(identity, limit)) {
-      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#forgetWhile(this.#clients.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
       this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => quotas.isFull(identity, limit));
     }
   }
 
-  /** Forgets all callers of this identity, with their answers. */
+  /** Forgets all clients of this identity, with their answers. */
   forget(identity: string): void {
     this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
   }
 
-  #known(callerId: number): Caller {
-    return this.#callers.get(callerId) ?? fail(`a caller is listed, but does not exist: callerId=${callerId}`);
+  #known(clientId: number): RegisteredClient {
+    return this.#clients.get(clientId) ?? fail(`a client is listed, but does not exist: clientId=${clientId}`);
   }
 
-  #forgetWhile(callerIds: Iterable<number>, goesOn: (caller: Caller) => boolean): void {
-    for (const callerId of callerIds) {
-      const caller = this.#known(callerId);
-      if (!goesOn(caller)) {
+  #forgetWhile(clientIds: Iterable<number>, goesOn: (client: RegisteredClient) => boolean): void {
+    for (const clientId of clientIds) {
+      const client = this.#known(clientId);
+      if (!goesOn(client)) {
         return;
       }
-      this.#remove(callerId, caller);
+      this.#remove(clientId, client);
       this.#last = undefined; // it must not keep the answers alive
-      this.quotas.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
+      this.quotas.add(client.identity, -QUEUE_LENGTH - client.answers.memoryLength);
     }
   }
 
-  #append(callerId: number, caller: Caller): void {
-    this.#last = caller;
-    this.#callers.set(callerId, caller);
-    const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
-    this.#idsByIdentity.set(caller.identity, ids.add(callerId));
+  #append(clientId: number, client: RegisteredClient): void {
+    this.#last = client;
+    this.#clients.set(clientId, client);
+    const ids = this.#idsByIdentity.get(client.identity) ?? new Set();
+    this.#idsByIdentity.set(client.identity, ids.add(clientId));
   }
 
-  #remove(callerId: number, { identity }: Caller): void {
+  #remove(clientId: number, { identity }: RegisteredClient): void {
     const ids = this.#idsByIdentity.get(identity);
-    this.#callers.delete(callerId);
-    if (ids?.delete(callerId) && ids.size === 0) {
+    this.#clients.delete(clientId);
+    if (ids?.delete(clientId) && ids.size === 0) {
       this.#idsByIdentity.delete(identity);
     }
   }

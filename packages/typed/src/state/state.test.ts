@@ -235,7 +235,7 @@ describe('a snapshot', () => {
         rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
+    state.clients.store(state.clients.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
     state.keys.add({ owner: 'shop' }, 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     publish(state, 101);
     state.timers.set(1, ['expire', 'id'], 538);
@@ -261,7 +261,7 @@ describe('a snapshot', () => {
         rowsOf(state).set('key 450', pieces.length);
       });
       publish(state, 2); // uses the encoder
-      state.callers.onCommand(7, 'shop', 42, 5, 0);
+      state.clients.onCommand(7, 'shop', 42, 5, 0);
     }
     const loaded = await load(pieces, files);
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
@@ -276,9 +276,9 @@ describe('a snapshot', () => {
 
   it('has the bytes that earlier releases have written', async () => {
     const state = newState();
-    const caller = state.callers.add(7, 'shop', 42, 0);
-    state.callers.store(caller, 4, bytesOf({ code: null, result: 'kept' }));
-    state.callers.store(caller, 5, bytesOf({ code: 'SOLD_OUT', message: 'text', data: 3 }));
+    const client = state.clients.add(7, 'shop', 42, 0);
+    state.clients.store(client, 4, bytesOf({ code: null, result: 'kept' }));
+    state.clients.store(client, 5, bytesOf({ code: 'SOLD_OUT', message: 'text', data: 3 }));
     state.keys.add({ owner: 'shop' }, 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     const announcement = {
       memberId: 1,
@@ -323,26 +323,26 @@ describe('a snapshot', () => {
   });
 });
 
-it('a caller keeps only the answers that it may lack, and no other identity can push it out', () => {
-  const { callers } = newState();
+it('a client keeps only the answers that it may lack, and no other identity can push it out', () => {
+  const { clients } = newState();
   const small = { ...limits, answerMemoryLength: 20_000 };
-  callers.add(1, 'shop', 42, 0);
+  clients.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
-    callers.store(
-      callers.onCommand(1, 'shop', 42, id - 2, id) as never,
+    clients.store(
+      clients.onCommand(1, 'shop', 42, id - 2, id) as never,
       id,
       bytesOf({ code: null, result: 'x'.repeat(100) }),
     );
-    callers.trim('shop', id, small);
-    callers.add(2 + id, 'greedy', 1, id);
-    callers.trim('greedy', id, small);
+    clients.trim('shop', id, small);
+    clients.add(2 + id, 'greedy', 1, id);
+    clients.trim('greedy', id, small);
   }
-  expect(callers.quotas.usage(20_000).used).toBeLessThan(20_000);
-  expect(Array.from(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
+  expect(clients.quotas.usage(20_000).used).toBeLessThan(20_000);
+  expect(Array.from(clients.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
     997, 998, 999,
   ]);
-  expect(callers.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
-  expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
+  expect(clients.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
+  expect(clients.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
 });
 
 function makesRoom(keys: IdempotencyKeys, owner: string, nowMs: number, scaled: ServiceLimits): boolean {
@@ -361,18 +361,18 @@ it('a sweep drops the keys that have been due for longest, wherever their caller
 });
 
 it('identities that have gone leave room for new ones', () => {
-  const { callers, keys } = newState();
+  const { clients, keys } = newState();
   const scaled = { ...NO_RULES.limits, keyMemoryLength: 40_000, answerMemoryLength: 40_000 };
   const admitted = Array.from({ length: 200 }, (_, id) => {
     const [identity, timeMs] = [`user ${id}`, 60_000 * id];
-    callers.add(id, identity, 42, timeMs);
-    callers.trim(identity, timeMs, scaled);
+    clients.add(id, identity, 42, timeMs);
+    clients.trim(identity, timeMs, scaled);
     keys.expire(timeMs, scaled);
     for (let key = 0; key < 20 && makesRoom(keys, identity, timeMs, scaled); key++) {
       keys.add({ owner: identity }, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs });
     }
     return (
-      callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get({ owner: identity }, '19') !== undefined
+      clients.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get({ owner: identity }, '19') !== undefined
     );
   });
   expect(admitted.indexOf(false)).toBe(-1);

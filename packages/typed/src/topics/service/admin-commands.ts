@@ -75,7 +75,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
         leaveRemainingTopics(call, caller, heir);
         topics.ownerUsage.forgetDeleted(({ owner }) => owner === caller);
         state.keys.delete({ owner: caller });
-        state.callers.forget(caller);
+        state.clients.forget(caller);
         const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
         return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
       };

@@ -26,7 +26,7 @@ const MESSAGE_WORK = 16;
 const BLOCK_WORK = 4096;
 const WORK_LIMIT = 128 * BLOCK_WORK;
 /**
- * Letters that fail again may exceed a full fraction by this factor, or one of them would keep all from being freed.
+ * Letters that fail again may exceed a full quota by this factor, or one of them would keep all from being freed.
  */
 const SENT_BACK_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */

@@ -32,7 +32,7 @@ export interface TopicState {
   readonly topics: Topics;
   readonly keys: IdempotencyKeys;
   readonly work: Work;
-  readonly callers: { forget(identity: string): void };
+  readonly clients: { forget(identity: string): void };
 }
 
 export interface TopicDependencies {

@@ -90,8 +90,8 @@ function start(
   };
   let id = 1;
   const callerOf = (name: string) => {
-    const callerId = send(name, [0, 0, 1, 7])[2];
-    const command = (call: string, input: unknown) => [1, id, callerId, 7, id++, null, call, input];
+    const clientId = send(name, [0, 0, 1, 7])[2];
+    const command = (call: string, input: unknown) => [1, id, clientId, 7, id++, null, call, input];
     const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
     const attempt = (call: string, input: unknown) => {
       const { length } = answers;

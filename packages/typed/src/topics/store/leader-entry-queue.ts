@@ -4,7 +4,7 @@
 /** Each owner has a queue, and only this many of its leader entries are on their way. So no owner delays another. */
 const ASKED_COUNT = 4;
 
-/** What a leader entry is about. It may have been deleted by the time of the leader entry. */
+/** What a leader entry is about. The subject may have been deleted before that entry is applied. */
 export interface LeaderEntrySubject {
   readonly owner: string;
   readonly topic: string;
@@ -32,7 +32,7 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject of a snapshot, whose leader entry the consensus module has if it was due.
+   * Adds a subject from a snapshot. If its leader entry was due, the consensus module has that already.
    * @returns its place, from 1 on.
    */
   add(subject: LeaderEntrySubject): number {

@@ -29,7 +29,9 @@ export interface Instance extends InstanceOrigin {
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   heldCount: number;
-  /** Of those, the ones that have failed before or are possible poison messages, and only the latter. */
+  /**
+   * Of those, the ones that have failed before or are possible poison messages. The second count has only the latter.
+   */
   retryCount: number;
   possiblePoisonCount: number;
 }
