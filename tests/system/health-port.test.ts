@@ -67,7 +67,7 @@ it.each(['', 'GET /hea', REQUEST])(
   },
 );
 
-it('a connection gets one answer, and junk gets none or a refusal', async () => {
+it('a connection gets one answer, and an invalid request gets none or a refusal', async () => {
   const { socketWith } = await open();
   const answerTo = async (text: string) => (await received(await socketWith(text))).match(/HTTP\/1.1 \d+/g);
   expect(await answerTo(REQUEST.repeat(20))).toEqual(['HTTP/1.1 200']);

@@ -84,7 +84,7 @@ export const EXCUSES = {
       reason: 'It is only slower without its cache.',
     },
   ],
-  'screening.ts': [
+  'validation.ts': [
     {
       within: '#refusalAtFullDisk',
       from: "verdict.kind === 'entitled'",

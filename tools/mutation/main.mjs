@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Mutates the code of rights, screening and deliveries. It fails if a mutant survives without an excuse, or if an
+ * Mutates the code of rights, validation and deliveries. It fails if a mutant survives without an excuse, or if an
  * excuse has no survivor. The arguments choose files by their names, such as `guard.ts`.
  */
 import { readFileSync } from 'node:fs';

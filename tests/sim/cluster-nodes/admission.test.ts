@@ -7,7 +7,7 @@ import { type SimulatedCluster, simulate, simulateWork } from '@aeron/cluster/te
 import { readProblems } from '../../../packages/cluster/src/status/readiness.ts';
 import { Batch, commitPositionOf, expectLightCalls, heavyMachine, revokeHeavy, STAGE } from './admission-stage.ts';
 
-/** A message is `id costMs answerLength padding`. Anything else is junk. */
+/** A message is `id costMs answerLength padding`. Anything else is invalid. */
 function service(): ClusteredService & { count: number; slowness: number } {
   let cluster: Cluster;
   const fieldsOf = (bytes: Uint8Array, offset: number, length: number) =>
@@ -31,7 +31,7 @@ function service(): ClusteredService & { count: number; slowness: number } {
     onSessionMessage: (session, _timestamp, buffer, offset, length) =>
       session && handle(session, buffer, offset, length),
     onQuery: handle,
-    onScreen: (_session, { bytes }, offset, length) => fieldsOf(bytes, offset, length) !== null,
+    onValidate: (_session, { bytes }, offset, length) => fieldsOf(bytes, offset, length) !== null,
   };
   return self;
 }
@@ -44,7 +44,7 @@ const call = (client: ClusterClient, costMs: number, way: 'request' | 'query' = 
   client[way](`${++nextId} ${costMs} 0 `.padEnd(length), nextId, { isRepeatable: true } as object);
 const counterOf = (
   { leader }: Stage,
-  name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'HELD_BACK_CALLERS' | 'SCREENED_OUT_MESSAGES',
+  name: 'CLIENT_TIMEOUTS' | 'OPEN_SESSIONS' | 'HELD_BACK_CALLERS' | 'REJECTED_MESSAGES',
 ) => leader?.counter(name)?.get();
 
 function run(
@@ -201,7 +201,7 @@ it('keeps a lone caller busy over a long distance @nightly', () =>
   }));
 
 it.each([30, 7000])(
-  'keeps junk of %d bytes out of the log, and still takes the valid messages of that caller',
+  'keeps invalid messages of %d bytes out of the log, and still takes the valid messages of that caller',
   (length) =>
     run({}, async (cluster, _light, connect) => {
       const heavy = await connect();
@@ -210,7 +210,7 @@ it.each([30, 7000])(
         await heavy.offerAsync('x'.repeat(length));
       }
       await call(heavy, 0, 'request', length);
-      expect(counterOf(cluster, 'SCREENED_OUT_MESSAGES')).toBeGreaterThanOrEqual(95);
+      expect(counterOf(cluster, 'REJECTED_MESSAGES')).toBeGreaterThanOrEqual(95);
       expect(commitPositionOf(cluster) - startPosition).toBeLessThan(7 * (length + 100));
     }),
 );

@@ -32,7 +32,7 @@ const WAVE_COUNT = 40;
 /** Some queries wait, and some copies get no answer. So it goes on after this much silence. */
 const PATIENCE_MS = 400;
 const PADDING = new Uint8Array(12_000);
-/** Junk that shares a list with a valid command. */
+/** Invalid requests that share a list with a valid command. */
 const STOWAWAY = [new Uint8Array(3000)];
 /** The short terms of the simulation carry no longer message, so the attack leaves such a one out. */
 const MAX_SENT_LENGTH = 32_000;

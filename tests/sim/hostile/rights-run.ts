@@ -70,7 +70,8 @@ function chooseAttack(random: SeededRandom, rights: RightsPlan['rights'], slipRa
 export function chooseRightsPlan(seed: number): RightsPlan {
   const random = new SeededRandom(-seed);
   const rights = random.pick(RIGHTS);
-  // The leader slows a key down after junk. So the first attack is careful, or no seed would fill a resource.
+  // The leader slows a key down after an invalid request. So the first attack is careful, or no seed would fill a
+  // resource.
   const careful = chooseAttack(random, rights, rights.length === 0 ? SLIP_RATE : 0);
   // Each seed also tries each row of the table.
   const base = chooseAttack(random, rights, SLIP_RATE);

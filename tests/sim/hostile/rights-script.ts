@@ -23,9 +23,9 @@ export const RESERVE_LENGTH = 8 * KIB * KIB;
 const SMALL_DISK_LENGTH = 3 * RESERVE_LENGTH;
 /** Something else has filled these large disks. */
 const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
-/** ADR 221 allows one window of junk, and then 1 KiB a second. The owner's messages take another. */
-const JUNK_LENGTH = 160 * KIB;
-const JUNK_LENGTH_PER_MS = 2;
+/** ADR 221 allows one window of invalid requests, and then 1 KiB a second. The owner's messages take another. */
+const INVALID_LENGTH = 160 * KIB;
+const INVALID_LENGTH_PER_MS = 2;
 const WAIT = { timeoutMs: 5000 };
 /** A key can have 1000 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
 const CLOSING_MS = 1000 * 4 * STEP_MS;
@@ -119,7 +119,9 @@ export async function runScript(
   }
   await session.close();
   if (rights.every((right) => right === 'read')) {
-    await judge('junk', () => expectLittleJunk(commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs));
+    await judge('invalid requests', () =>
+      expectFewInvalidRequests(commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs),
+    );
   }
   await judge('served', () => expectRefusals(hostile, rights));
   await cluster.advance(1500); // The short deadlines end, which makes dead letters.
@@ -181,10 +183,10 @@ async function protectedState(operator: Client, rights: readonly TopicRight[]): 
   return JSON.stringify(state);
 }
 
-function expectLittleJunk(length: number, durationMs: number): void {
+function expectFewInvalidRequests(length: number, durationMs: number): void {
   const details = `length=${length} durationMs=${durationMs}`;
   expectThat(
-    length <= JUNK_LENGTH + JUNK_LENGTH_PER_MS * durationMs,
+    length <= INVALID_LENGTH + INVALID_LENGTH_PER_MS * durationMs,
     () => `a key that may change nothing has filled the log: ${details}`,
   );
 }

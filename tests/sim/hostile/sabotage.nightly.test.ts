@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
 import { CallerQuotas } from '@aeron/typed/machine/caller-quotas';
-import { Screening } from '@aeron/typed/service/screening';
+import { Validation } from '@aeron/typed/service/validation';
 import { Guard } from '@aeron/typed/topics/service/guard';
 import { OwnerUsage } from '@aeron/typed/topics/store/owner-usage';
 import { Topics } from '@aeron/typed/topics/store/topics';
@@ -35,9 +35,9 @@ const takes = ({ rights, attacks }: RightsPlan): boolean =>
   rights.includes('consume') && attacks[0]?.steps.includes('aeron.take') === true;
 const hoards = (plan: RightsPlan): boolean => takes(plan) && plan.rights.includes('create') && plan.disk === 'large';
 
-it('notices junk that is not screened', () => {
-  replace(Screening.prototype, 'isJunk', () => false);
-  return expectFinding('junk', hasNoRights);
+it('notices invalid requests that are not rejected', () => {
+  replace(Validation.prototype, 'isInvalid', () => false);
+  return expectFinding('invalid requests', hasNoRights);
 });
 
 it.each([

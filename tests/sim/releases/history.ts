@@ -135,7 +135,7 @@ async function useRawCalls(cluster: SimulatedCluster, topic: string): Promise<vo
   await attempt(send(valid('aeron.acceptLoss', { topic })));
   const queries = CALL_NAMES.filter(isBuiltInQuery).map((name) => [QUERY, 1000, ...valid(name)]);
   for (const message of [[STATUS, 1000], ...queries]) {
-    await cluster.advance(2200); // until then, the leader screens a caller that has sent junk
+    await cluster.advance(2200); // until then, the leader validates the calls of a caller that has sent an invalid one
     await session.offerAsync(encode(message).slice());
   }
   await session.close();

@@ -32,7 +32,7 @@ it('gives a message an offset, a time, a key, an id and headers, and types its v
 
     // A value that another program has published ends the loop, but only after those before it.
     await trips.configure({ encoding: 'any' });
-    await (await client.topic('trips')).publish('junk');
+    await (await client.topic('trips')).publish('nonsense');
     const loop = follow(() => trips.read());
     expect(await loop.ended).toMatchObject({ code: 'INVALID_VALUE', data: { offset: 1 } });
     expect(loop.items).toHaveLength(1);

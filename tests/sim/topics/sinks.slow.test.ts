@@ -137,7 +137,7 @@ it('a refused message is done, and one that the command cannot take stops the si
     const sink = () =>
       loose.sink('intake', client.place, { onRefused: ({ code }, { offset }) => refused.push(`${code} ${offset}`) });
     await publish([0, -1, 1, 2]);
-    await Promise.all([loose.publish('junk'), publish([3, 4])]);
+    await Promise.all([loose.publish('nonsense'), publish([3, 4])]);
     const stopped = {
       code: 'INVALID_INPUT',
       data: { offset: 4 },

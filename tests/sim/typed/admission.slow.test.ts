@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Overload of a typed service: lists are divided, calls are priced by name, and junk stays out of the log. See ADR 220
- * and 221.
+ * Overload of a typed service: lists are divided, calls are priced by name, and invalid requests stay out of the log.
+ * See ADR 220 and 221.
  */
 import type { ClusterClient } from '@aeron/cluster';
 import { simulateWork } from '@aeron/cluster/testing';
@@ -124,11 +124,11 @@ it.each<[string, (index: number) => unknown]>([
   run(closed, async ({ cluster, light, plain }) => {
     const guest = await plain();
     const { entryCount } = cluster;
-    const screenedOut = () => cluster.leader?.counter('SCREENED_OUT_MESSAGES')?.get() ?? 0;
+    const rejectedCount = () => cluster.leader?.counter('REJECTED_MESSAGES')?.get() ?? 0;
     for (let i = 0; i < 80; i++) {
       await guest.offerAsync(encode(request(i)).slice());
     }
-    await cluster.until(() => screenedOut() >= 60);
+    await cluster.until(() => rejectedCount() >= 60);
     await light.ping();
     expect(cluster.entryCount - entryCount).toBeLessThan(40);
   }),

@@ -128,7 +128,7 @@ export const MEMBER_METRICS = [
   { name: 'relayed_sessions', counter: 'RELAYED_SESSIONS', type: 'gauge', divisor: 1 },
   { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
   { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
-  { name: 'screened_out_messages_total', counter: 'SCREENED_OUT_MESSAGES', type: 'counter', divisor: 1 },
+  { name: 'rejected_messages_total', counter: 'REJECTED_MESSAGES', type: 'counter', divisor: 1 },
   { name: 'member_disk_level', counter: 'DISK_LEVEL', type: 'gauge', divisor: 1 },
   { name: 'disk_level', counter: 'CLUSTER_DISK_LEVEL', type: 'gauge', divisor: 1 },
 ] as const;

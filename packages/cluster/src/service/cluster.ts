@@ -266,8 +266,8 @@ export class Cluster {
   }
 
   /**
-   * Says that the present message was junk, or that its caller may not send it. The leader then asks `onScreen` about
-   * the next messages of that caller, before they enter the log. It changes nothing that the members share.
+   * Says that the present message was invalid, or that its caller may not send it. The leader then asks `onValidate`
+   * about the next messages of that caller, before they enter the log. It changes nothing that the members share.
    */
   markRefused(): void {
     this.#meter.onRefused();

@@ -129,7 +129,13 @@ export interface ClusteredService {
    * to none.
    * @returns false to drop the message.
    */
-  onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number, isDiskFull: boolean): boolean;
+  onValidate?(
+    session: ClientSession,
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    isDiskFull: boolean,
+  ): boolean;
   /**
    * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
    * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.

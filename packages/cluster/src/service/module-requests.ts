@@ -53,8 +53,8 @@ export class ModuleRequests {
       SessionQuery: (query) => {
         action = this.#actionAfter(this.#hasTime() && queries.answer(query));
       },
-      ScreeningRequest: (request) => {
-        action = this.#actionAfter(this.#hasTime() && queries.screen(request));
+      ValidationRequest: (request) => {
+        action = this.#actionAfter(this.#hasTime() && queries.validate(request));
       },
       CostsRequest: () => {
         meter.isAwaited = true;

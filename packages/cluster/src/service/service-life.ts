@@ -122,7 +122,7 @@ export class ServiceLife {
     if (served.servesClients || served.servesReaders) {
       link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...served });
     }
-    const traits = { screens: service.onScreen !== undefined, hasTypedCalls: service.hasTypedCalls === true };
+    const traits = { validates: service.onValidate !== undefined, hasTypedCalls: service.hasTypedCalls === true };
     link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {

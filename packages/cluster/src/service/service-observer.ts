@@ -39,7 +39,7 @@ export const HANDLES_ENTRY = {
   onTimerEvent: true,
   onNewLeadershipTerm: true,
   onQuery: false,
-  onScreen: false,
+  onValidate: false,
   onStandbyQuery: false,
   onTakeSnapshot: false,
   onRoleChange: false,

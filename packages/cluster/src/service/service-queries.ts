@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives queries and screenings to the service. They are not log entries, so they can't act on the cluster, and no
- * digest has their answers.
+ * Gives queries and requests for validation to the service. They are not log entries, so they can't act on the cluster,
+ * and no digest has their answers.
  */
 import {
-  type ScreeningRequestFlyweight,
-  ScreeningResultFlyweight,
   type SessionQueryFlyweight,
+  type ValidationRequestFlyweight,
+  ValidationResultFlyweight,
 } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { LogEntriesDependencies } from './log-entries.ts';
@@ -43,7 +43,14 @@ export class ServiceQueries {
     return true;
   }
 
-  screen({ clusterSessionId, logPosition, queryId, isLast, isDiskFull, payload }: ScreeningRequestFlyweight): boolean {
+  validate({
+    clusterSessionId,
+    logPosition,
+    queryId,
+    isLast,
+    isDiskFull,
+    payload,
+  }: ValidationRequestFlyweight): boolean {
     const { service, callbacks, link, meter, sessions, state } = this.#dependencies;
     const isLeader = state.role === 'LEADER';
     if (isLeader && (state.logPosition < logPosition || callbacks.isWithinEntry)) {
@@ -60,11 +67,11 @@ export class ServiceQueries {
       const buffer = AtomicBuffer.allocate(length);
       buffer.bytes.set(Buffer.concat(pieces));
       meter.onQuery(session, queryId, length);
-      // After a failure the message is admitted, so that the log decides as without screening.
+      // After a failure the message is admitted, so that the log decides as without validation.
       const isAdmitted =
         session === undefined ||
-        callbacks.attempt('onScreen', () => service.onScreen?.(session, buffer, 0, length, isDiskFull)) !== false;
-      link.post(new ScreeningResultFlyweight(), { clusterSessionId, queryId, isAdmitted });
+        callbacks.attempt('onValidate', () => service.onValidate?.(session, buffer, 0, length, isDiskFull)) !== false;
+      link.post(new ValidationResultFlyweight(), { clusterSessionId, queryId, isAdmitted });
     }
     return true;
   }

@@ -279,12 +279,12 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Estimated time for what is admitted and not done. Near `aeron.cluster.admission.ahead`, the services are fully used.',
   },
-  SCREENED_OUT_MESSAGES: {
+  REJECTED_MESSAGES: {
     typeId: 10_222,
-    label: 'Cluster screened out messages',
+    label: 'Cluster rejected messages',
     kind: 'count',
     owner: 'module',
-    doc: 'Messages that the service has refused before the log, because they are malformed or forbidden.',
+    doc: 'Messages that the service has rejected before the log, because they are malformed or forbidden.',
   },
   DISK_LEVEL: {
     typeId: 10_225,

@@ -37,7 +37,7 @@ export interface ModuleCounters {
   readonly pauses: Counter;
   readonly heldBackCallers: Counter;
   readonly workAhead: Counter;
-  readonly screenedOutMessages: Counter;
+  readonly rejectedMessages: Counter;
   readonly diskLevel: Counter;
   readonly clusterDiskLevel: Counter;
   readonly clientTimeouts: Counter;
@@ -77,7 +77,7 @@ const NAMES = {
   pauses: 'PAUSES',
   heldBackCallers: 'HELD_BACK_CALLERS',
   workAhead: 'WORK_AHEAD',
-  screenedOutMessages: 'SCREENED_OUT_MESSAGES',
+  rejectedMessages: 'REJECTED_MESSAGES',
   diskLevel: 'DISK_LEVEL',
   clusterDiskLevel: 'CLUSTER_DISK_LEVEL',
   // Added last, because services take it as the sign that a member starts.

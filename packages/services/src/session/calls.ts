@@ -46,7 +46,9 @@ import type { CallTransport } from './call-transport.ts';
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new clients has too little memory for answers. */
 export const MAX_REGISTRATIONS = 3;
-/** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
+/**
+ * It limits a list to 125 commands. The leader validates a list as a whole, within the work of one handler (ADR 221).
+ */
 const MIN_ITEM_LENGTH = 64;
 /** With so few commands before it, what a command says about the answers is recent enough. */
 const FRESH_COUNT = 32;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row for each call that every typed service has. The checks of fields and rights, screening, the full disk, the
+ * One row for each call that every typed service has. The checks of fields and rights, validation, the full disk, the
  * types of the client and `docs/reference/CALLS.md` all read these rows. See ADR 253.
  */
 

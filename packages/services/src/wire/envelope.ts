@@ -189,7 +189,7 @@ const KEY_OR_STEP = field(
 );
 const INPUT = field('any value, or none', () => true);
 
-/** The fields after the type, by type. A further field could carry junk into the log, so it is refused. */
+/** The fields after the type, by type. A further field could carry arbitrary bytes into the log, so it is refused. */
 const FIELDS = new Map<unknown, readonly Field[]>([
   [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
   [QUERY, [COUNT, CALL_NAME, INPUT]],

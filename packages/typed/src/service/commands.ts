@@ -33,8 +33,8 @@ import type { Reply } from '../machine/replies.ts';
 import { applyStep } from '../topics/service/sink-step.ts';
 import type { RequestDependencies } from './executor.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
-import { forgotten, INVALID_MESSAGE } from './screening.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
+import { forgotten, INVALID_MESSAGE } from './validation.ts';
 
 /** A list of commands may do the `maxWork` of this many commands. After that, its other commands are refused. */
 const COMMANDS_OF_WORK = 2;

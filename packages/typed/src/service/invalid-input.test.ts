@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** No call can carry junk into the log, even if its caller has all rights. */
+/** No call can carry arbitrary bytes into the log, even if its caller has all rights. */
 
 import type { AtomicBuffer } from '@aeron/core';
 import { defineService } from '@aeron/services/definition/service-definition';
@@ -19,9 +19,9 @@ function connect(): TestClient {
 }
 
 function expectRefused(client: TestClient, message: unknown, code = 'INVALID_INPUT'): void {
-  expect([client.screen(message), client.log(message)]).toMatchObject([
+  expect([client.validate(message), client.log(message)]).toMatchObject([
     { passes: false, outcome: { code } },
-    { isJunk: true, outcome: { code } },
+    { isInvalid: true, outcome: { code } },
   ]);
 }
 
@@ -29,7 +29,7 @@ it.each(CALL_NAMES)('%s refuses a further field, and a value of the wrong kind i
   const client = connect();
   const { kind, fields } = BUILT_IN_CALLS[name];
   expectRefused(client, [...messageFor(client, name), null], 'INVALID_MESSAGE');
-  for (const field of ['junk', 'constructor', ...Object.keys(fields)]) {
+  for (const field of ['extra', 'constructor', ...Object.keys(fields)]) {
     const message = messageFor(client, name, { [field]: -1 });
     expectRefused(client, message, kind === 'request' ? 'INVALID_MESSAGE' : 'INVALID_INPUT');
     if (kind === 'query') {
@@ -61,7 +61,7 @@ it.each<[BuiltInName, string, (more: object) => object]>([
 ])('%s refuses an unknown field in %s', (name, _, changesWith) => {
   const client = connect();
   client.call(...valid(name, changesWith({})));
-  expectRefused(client, messageFor(client, name, changesWith({ junk: null })));
+  expectRefused(client, messageFor(client, name, changesWith({ extra: null })));
 });
 
 it.each(['done', 'returned'])('a report has a bounded number of ids in %s, however they are divided', (field) => {
@@ -91,15 +91,15 @@ it('the name of a call can come with a traceparent, and with nothing else', () =
   const traceparent = `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01`;
   const named = (...more: string[]) =>
     messageFor(client, 'aeron.take').map((field) => (field === 'aeron.take' ? [field, ...more] : field));
-  expect(client.screen(named(traceparent)).passes).toBe(true);
-  expectRefused(client, named(traceparent, 'junk'), 'INVALID_MESSAGE');
-  expectRefused(client, named('junk'), 'INVALID_MESSAGE');
+  expect(client.validate(named(traceparent)).passes).toBe(true);
+  expectRefused(client, named(traceparent, 'extra'), 'INVALID_MESSAGE');
+  expectRefused(client, named('extra'), 'INVALID_MESSAGE');
 });
 
 it('a built-in command refuses an idempotency key', () => {
   const client = connect();
   const message = client.command(...valid('aeron.publish'), { idempotencyKey: 'key' });
-  expect(textOf(client.screen(message).outcome)).toContain('no idempotency key');
+  expect(textOf(client.validate(message).outcome)).toContain('no idempotency key');
   expectRefused(client, message);
 });
 

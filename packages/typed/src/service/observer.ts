@@ -96,7 +96,9 @@ export class Observer {
     return execution;
   }
 
-  /** Admission takes a call for a costly one until it has a price. Junk is cheap, and must not lower that. */
+  /**
+   * Admission takes a call for a costly one until it has a price. An invalid request is cheap, and must not lower that.
+   */
   runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined {
     const { clock } = this.#cluster.aeron.platform;
     const startNs = clock.nanoTime();

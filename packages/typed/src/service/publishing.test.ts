@@ -106,7 +106,7 @@ describe('a handler that publishes', () => {
     const [remind = 0] = ann.call<number[]>('plan', 'b');
     service.requests.onTimer(DISK_LEVEL_TIMER_IDS[DISK_LOW]);
     const cancel = ann.command('cancel', 'a');
-    const outcomes = [ann.screen(cancel, { isDiskFull: true }).outcome, ann.log(cancel).outcome];
+    const outcomes = [ann.validate(cancel, { isDiskFull: true }).outcome, ann.log(cancel).outcome];
     service.requests.onTimer(remind);
     expect([outcomes.map(codeOf), count()]).toEqual([['DISK_FULL', 'DISK_FULL'], 1]);
     service.requests.onTimer(DISK_LEVEL_TIMER_IDS[DISK_OK]);

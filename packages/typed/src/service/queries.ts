@@ -8,8 +8,8 @@ import { checkRequest } from '../topics/service/built-in-commands.ts';
 import { statusOf } from './administration.ts';
 import type { RequestDependencies } from './executor.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
-import { INVALID_MESSAGE } from './screening.ts';
 import type { TopicCalls } from './topic-calls.ts';
+import { INVALID_MESSAGE } from './validation.ts';
 
 export class Queries {
   readonly #dependencies: RequestDependencies;

@@ -91,8 +91,8 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
       send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
   };
   compared.length = 0;
-  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message, 100, false);
-  return { screen, send, call, clientId, callerOf, answers, compared, state, cluster };
+  const validate = (message: unknown) => requests.validation.validate(sessionOf(''), message, 100, false);
+  return { validate, send, call, clientId, callerOf, answers, compared, state, cluster };
 }
 
 describe('the service', () => {
@@ -253,16 +253,16 @@ describe('a permission', () => {
   });
 });
 
-describe('screening', () => {
+describe('validation', () => {
   it('gives the copy of a command that has run its first answer, although its caller has lost the permission', () => {
     const service = base
       .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
       .allow('once', ({ state }) => !state.rows.has('done'));
-    const { answers, clientId, screen, send } = start(service);
+    const { answers, clientId, validate, send } = start(service);
     const command = (id: number, key: string | null) => [1, id, clientId, SECRET, 0, key, 'once'];
     expect(send(command(1, 'key'))).toEqual([1, null]);
     const messages = [command(1, null), command(2, 'key'), [command(3, null), command(1, null)], command(3, null)];
-    expect(messages.map(screen)).toEqual([false, true, false, false]);
+    expect(messages.map(validate)).toEqual([false, true, false, false]);
     const refused = [3, 'FORBIDDEN', expect.any(String), 'not-logged'];
     expect(answers).toEqual([[1, null], refused, [1, null], refused]);
   });

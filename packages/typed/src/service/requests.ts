@@ -35,15 +35,15 @@ import { Executor, type RequestDependencies } from './executor.ts';
 import { onHello } from './hellos.ts';
 import { Queries } from './queries.ts';
 import { callOf, type RequestListener } from './request-listener.ts';
-import { Screening } from './screening.ts';
 import { answerAtStandby } from './standby-queries.ts';
 import { onTimerEvent, setDiskLevel } from './timers.ts';
 import { TopicCalls } from './topic-calls.ts';
 import { Upgrades } from './upgrades.ts';
+import { Validation } from './validation.ts';
 import { requireRules } from './versions.ts';
 
 export class Requests {
-  readonly screening: Screening;
+  readonly validation: Validation;
   readonly #dependencies: RequestDependencies;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
@@ -70,7 +70,7 @@ export class Requests {
     this.#commands = new Commands(this.#dependencies, listener, this.#topics);
     this.#queries = new Queries(this.#dependencies, listener, this.#topics);
     this.#upgrades = new Upgrades(this.#dependencies, listener, newest, () => this.#endEntry());
-    this.screening = new Screening(this.#dependencies, (session, request) => this.#queries.answer(session, request));
+    this.validation = new Validation(this.#dependencies, (session, request) => this.#queries.answer(session, request));
   }
 
   /** The rules of the current version. */
@@ -83,7 +83,7 @@ export class Requests {
     return {
       ...this.#state.usage(this.rules),
       readers: this.#topics.readerUsage,
-      reserveLogLength: this.screening.reserveUsage,
+      reserveLogLength: this.validation.reserveUsage,
     };
   }
 
@@ -100,7 +100,7 @@ export class Requests {
       this.#onRequest(session, message);
     }
     if (session !== undefined && !this.#commands.hasRun && !this.#upgrades.isMigrating) {
-      this.#cluster.asQuery(() => this.screening.isJunk(session, message) && this.#cluster.markRefused());
+      this.#cluster.asQuery(() => this.validation.isInvalid(session, message) && this.#cluster.markRefused());
     }
     this.#endEntry();
   }

@@ -20,31 +20,31 @@ function stateOf({ state: { topics, scalars, announcements } }: Scene): string {
 function observe(scene: Scene, each: Case) {
   const { client, state } = scene;
   const message = messageOf(scene, each);
-  const [screening, fullDisk] = [false, true].map((isDiskFull) => {
-    const { passes, outcome } = client.screen(message, { isDiskFull });
+  const [validation, fullDisk] = [false, true].map((isDiskFull) => {
+    const { passes, outcome } = client.validate(message, { isDiskFull });
     return passes ? 'passes' : codeOf(outcome);
   });
   const leader = codeOf(client.askLeader(message));
   const standby = codeOf(client.askStandby(message));
-  const { outcome, isJunk } = client.log(message);
+  const { outcome, isInvalid } = client.log(message);
   const log = each.name === 'announce' && state.announcements.size > 0 ? 'ok' : codeOf(outcome);
-  // Whether a hello is junk is no matter of rights. See screening.test.ts.
-  return { screening, fullDisk, leader, standby, log, isJunk: isJunk && each.name !== 'hello' };
+  // Whether a hello is invalid is no matter of rights. See validation.test.ts.
+  return { validation, fullDisk, leader, standby, log, isInvalid: isInvalid && each.name !== 'hello' };
 }
 
 /** @param code `ok`, or that of the refusal. */
 function expectationOf({ name, subject }: Case, code: string): ReturnType<typeof observe> {
   if (BUILT_IN_CALLS[name].kind === 'query' || name === 'status') {
     const standby = code === 'ok' && subject.consumer !== undefined ? 'READ_ONLY' : code;
-    return { screening: code, fullDisk: code, leader: code, standby, log: code, isJunk: true };
+    return { validation: code, fullDisk: code, leader: code, standby, log: code, isInvalid: true };
   }
   const asQuery = { leader: 'INVALID_MESSAGE', standby: 'READ_ONLY' };
   if (code === 'ok') {
     const fullDisk = REFUSED_AT_FULL_DISK.includes(name) ? 'DISK_FULL' : 'passes';
-    return { screening: 'passes', fullDisk, ...asQuery, log: 'ok', isJunk: false };
+    return { validation: 'passes', fullDisk, ...asQuery, log: 'ok', isInvalid: false };
   }
   const refusal = name === 'announce' ? 'no answer' : code;
-  return { screening: refusal, fullDisk: refusal, ...asQuery, log: refusal, isJunk: true };
+  return { validation: refusal, fullDisk: refusal, ...asQuery, log: refusal, isInvalid: true };
 }
 
 /** There are thousands of cases, and `expect` takes longer than one of them. So it only reports a difference. */

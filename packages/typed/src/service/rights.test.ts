@@ -278,11 +278,11 @@ describe('a permission', () => {
     ['comes after the schema', plain.allow('place', never), 1, 'INVALID_INPUT'],
     ["is '*', and comes before the schema", plain.allow('*', never), 1, 'FORBIDDEN'],
     ["replaces '*'", plain.allow('*', never).allow('place', () => true), 'bob', 'ok'],
-  ])('that %s has the same effect in screening and in the log', (_, definition, input, code) => {
+  ])('that %s has the same effect in validation and in the log', (_, definition, input, code) => {
     const { bob } = start(definition);
-    const screened = bob.screen(bob.command('place', input));
-    const { outcome, isJunk } = bob.log(bob.command('place', input));
-    expect([screened.passes ? 'ok' : codeOf(screened.outcome), codeOf(outcome), isJunk]).toEqual([
+    const validated = bob.validate(bob.command('place', input));
+    const { outcome, isInvalid } = bob.log(bob.command('place', input));
+    expect([validated.passes ? 'ok' : codeOf(validated.outcome), codeOf(outcome), isInvalid]).toEqual([
       code,
       code,
       code !== 'ok',
@@ -304,15 +304,15 @@ describe('a permission', () => {
     expect([ringCount, codeOf(member.attempt(...valid('aeron.grant')))]).toEqual([1, 'ok']);
   });
 
-  it('gets the time of the cluster in the log, and that of the leader in screening', () => {
+  it('gets the time of the cluster in the log, and that of the leader in validation', () => {
     const places: string[] = [];
     const note = () => places.push(Date.now() === CLUSTER_TIME_MS ? 'log' : 'leader') > 0;
     const { bob } = start(plain.allow('*', note).allow('admin', note));
     for (const message of [bob.command('place', ''), messageFor(bob, 'aeron.grant')]) {
-      bob.screen(message);
+      bob.validate(message);
       bob.log(message);
     }
-    bob.screen(messageFor(bob, 'setLimit'));
+    bob.validate(messageFor(bob, 'setLimit'));
     bob.log(bob.hello());
     expect(places).toEqual(['leader', 'log', 'leader', 'log', 'leader', 'leader']);
   });
@@ -321,7 +321,7 @@ describe('a permission', () => {
     const { service, bob } = start();
     const { scalars } = service.state;
     const before = scalars.resultHash;
-    bob.screen(messageFor(bob, name));
+    bob.validate(messageFor(bob, name));
     expect(scalars.resultHash).toBe(before);
     bob.log(messageFor(bob, name));
     expect(scalars.resultHash).not.toBe(before);

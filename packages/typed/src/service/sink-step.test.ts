@@ -71,20 +71,20 @@ it('needs the rights and the epoch of the consumer, also before the log', () => 
     [ann, stepped('a', 0, { epoch: 1 }), 'FENCED'],
     [ann, stepped('a', 0, { to: 6 }), 'INVALID_INPUT'],
     [ann, stepped('a', 0, { to: 0 }), 'INVALID_MESSAGE'],
-    [ann, stepped('a', 0, { junk: 1 }), 'INVALID_MESSAGE'],
+    [ann, stepped('a', 0, { extra: 1 }), 'INVALID_MESSAGE'],
     [ann, ann.command(...valid('aeron.dropConsumer'), { step: stepAt(0) }), 'INVALID_INPUT'],
   ] as const;
   for (const [client, message, code] of attempts) {
-    expect([client.screen(message), client.log(message)]).toMatchObject([
+    expect([client.validate(message), client.log(message)]).toMatchObject([
       { passes: false, outcome: { code } },
-      { isJunk: true, outcome: { code } },
+      { isInvalid: true, outcome: { code } },
     ]);
   }
   expect(progress()).toEqual([0, 0]);
 });
 
-it('passes screening while earlier steps are on their way, but not at a full disk', () => {
+it('passes validation while earlier steps are on their way, but not at a full disk', () => {
   const { ann, stepped } = start();
-  expect(ann.screen(stepped('a', 3)).passes).toBe(true);
-  expect(codeOf(ann.screen(stepped('a', 0), { isDiskFull: true }).outcome)).toBe('DISK_FULL');
+  expect(ann.validate(stepped('a', 3)).passes).toBe(true);
+  expect(codeOf(ann.validate(stepped('a', 0), { isDiskFull: true }).outcome)).toBe('DISK_FULL');
 });

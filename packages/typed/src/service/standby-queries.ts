@@ -4,7 +4,7 @@
 import type { ClientSession, StandbyQuery } from '@aeron/cluster';
 import { agedOutcomeFields, failure, type Outcome, QUERY, type Request, STATUS } from '@aeron/services/internal';
 import type { Queries } from './queries.ts';
-import { INVALID_MESSAGE } from './screening.ts';
+import { INVALID_MESSAGE } from './validation.ts';
 
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
 const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');

@@ -129,8 +129,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     onSkippedMessage: (session, buffer, offset, length) =>
       session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
-    onScreen: (session, buffer, offset, length, isDiskFull) =>
-      requests.screening.screen(session, decodeMessage(buffer, offset, length), length, isDiskFull),
+    onValidate: (session, buffer, offset, length, isDiskFull) =>
+      requests.validation.validate(session, decodeMessage(buffer, offset, length), length, isDiskFull),
     onStandbyQuery: (session, query) =>
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
@@ -144,7 +144,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     },
     onTakeSnapshot() {
       isSnapshotDue = false;
-      requests.screening.onSnapshot();
+      requests.validation.onSnapshot();
       return { inBackground: state.snapshot(), maxMessageLength: MAX_SNAPSHOT_MESSAGE_LENGTH };
     },
     onTerminate() {
@@ -173,7 +173,10 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void
   cluster.offerOwn(encode(firstVersionFields(first)));
 }
 
-/** @returns undefined for an invalid message. In a long list, one valid command could take much junk into the log. */
+/**
+ * @returns undefined for an invalid message. In a long list, one valid command could take many invalid requests into
+ * the log.
+ */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
   const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
   return isLongList || length > MAX_MESSAGE_LENGTH ? undefined : decode(bytes.subarray(offset, offset + length));

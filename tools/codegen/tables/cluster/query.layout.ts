@@ -89,7 +89,7 @@ export const acceptAdmission = message(
   'AcceptAdmission',
   {
     serviceId: i32.at(0),
-    screens: boolean32.at(4).about('It answers a ScreeningRequest.'),
+    validates: boolean32.at(4).about('It answers a ValidationRequest.'),
     hasTypedCalls: boolean32.at(8).about('Its messages are those of typed services, so the module may divide lists.'),
   },
   { doc: 'A service will send ServiceCosts. It says so before its first acknowledgement.' },
@@ -106,7 +106,7 @@ export const serviceCosts = message(
     sessions: group({
       clusterSessionId: i64.at(0),
       durationNs: i64.at(8),
-      refusedLength: i64.at(16).about('Bytes of the log that the service has refused as junk.'),
+      refusedLength: i64.at(16).about('Bytes of the log that the service has refused as invalid.'),
     }),
   },
   { doc: 'What the messages and queries of each session have cost a service since its last report.' },
@@ -128,10 +128,10 @@ export const callPrice = message(
   { doc: 'What a command or a query of a typed service has cost lately.' },
 );
 
-export const screeningRequest = message(
+export const validationRequest = message(
   cluster,
   1153,
-  'ScreeningRequest',
+  'ValidationRequest',
   {
     clusterSessionId: i64.at(0),
     logPosition: i64.at(8).about('As in SessionQuery.'),
@@ -143,10 +143,10 @@ export const screeningRequest = message(
   { doc: 'The leading module asks its service whether a message may enter the log. It has passed the read barrier.' },
 );
 
-export const screeningResult = message(
+export const validationResult = message(
   cluster,
   1154,
-  'ScreeningResult',
+  'ValidationResult',
   { clusterSessionId: i64.at(0), queryId: i64.at(8), isAdmitted: boolean32.at(16) },
-  { doc: 'Answers a ScreeningRequest.' },
+  { doc: 'Answers a ValidationRequest.' },
 );

@@ -11,9 +11,9 @@ import {
   CLUSTER_SCHEMA,
   type ReaderQueryFields,
   type RewriteRequestFields,
-  type ScreeningRequestFields,
   type ServiceCostsFields,
   type SessionQueryFields,
+  type ValidationRequestFields,
 } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer, Job } from '@aeron/core/internal';
@@ -72,7 +72,7 @@ export class ServiceLink {
   /** Whether all services report what their work costs. Those of the reference do not. */
   reportsCosts = false;
   /** What the service can do. With several services both stay false, because a message does not name its service. */
-  traits = { screens: false, hasTypedCalls: false };
+  traits = { validates: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
   readonly prices = new Map<number, number>();
   /** By service id, the position of the oldest deletion whose file waits for `ReleaseFiles`. */
@@ -132,9 +132,9 @@ export class ServiceLink {
             this.#readerServiceIds.add(serviceId);
           }
         },
-        AcceptAdmission: ({ serviceId, screens, hasTypedCalls }) => {
+        AcceptAdmission: ({ serviceId, validates, hasTypedCalls }) => {
           this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
-          this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
+          this.traits = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.traits;
         },
         RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
         DeletedFiles: ({ serviceId, logPosition }) => {
@@ -146,7 +146,7 @@ export class ServiceLink {
         },
         ServiceCosts: (costs) => clients?.costListener.onCosts(costs.toObject()),
         CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),
-        ScreeningResult: ({ clusterSessionId, queryId, isAdmitted }) =>
+        ValidationResult: ({ clusterSessionId, queryId, isAdmitted }) =>
           clients?.costListener.onValidated(clusterSessionId, queryId, isAdmitted),
         CloseSession: (request) =>
           isReaderId(request.clusterSessionId)
@@ -183,12 +183,12 @@ export class ServiceLink {
   }
 
   /** Like `sendQuery`. A long message goes in pieces. */
-  sendScreening(request: Omit<ScreeningRequestFields, 'isLast'>): boolean {
+  sendValidation(request: Omit<ValidationRequestFields, 'isLast'>): boolean {
     if (request.payload.length <= PIECE_LENGTH || !this.isFlushed) {
-      return this.isFlushed && this.send('ScreeningRequest', { ...request, isLast: true });
+      return this.isFlushed && this.send('ValidationRequest', { ...request, isLast: true });
     }
     for (const piece of piecesOf(request.payload)) {
-      this.post('ScreeningRequest', { ...request, ...piece });
+      this.post('ValidationRequest', { ...request, ...piece });
     }
     return true;
   }

@@ -25,7 +25,7 @@ export class Validation {
 
   /** Whether the service validates messages, and queries can reach it without the log. */
   get isPossible(): boolean {
-    return this.#serviceLink.traits.screens && this.#queries.isPossible;
+    return this.#serviceLink.traits.validates && this.#queries.isPossible;
   }
 
   /** Whether the session's next message must be validated now, because its caller has sent invalid requests. */
@@ -57,7 +57,7 @@ export class Validation {
     // At a full disk the service also rejects valid calls, so the caller is not blamed.
     if (!isAccepted && !session.isAtFullDisk) {
       session.caller.onRejected();
-      this.#dependencies.counters.screenedOutMessages.increment();
+      this.#dependencies.counters.rejectedMessages.increment();
     }
     return true;
   }

@@ -17,7 +17,7 @@ interface ClientQuery {
   readonly clusterSessionId: number;
   readonly queryId: number;
   /** Whether the service only says if the payload may enter the log. */
-  readonly isScreening: boolean;
+  readonly isValidation: boolean;
   readonly isDiskFull: boolean;
 }
 
@@ -76,7 +76,7 @@ export class Queries {
   /** Only on a leader that appends. @returns the id of the query; undefined if the queue is full. */
   add(
     { clusterSessionId, buffer, offset, length }: QueryBytes,
-    isScreening: boolean,
+    isValidation: boolean,
     isDiskFull = false,
   ): number | undefined {
     if (!this.rules.hasRoom) {
@@ -87,7 +87,7 @@ export class Queries {
     this.rules.add({
       clusterSessionId,
       queryId,
-      isScreening,
+      isValidation,
       isDiskFull,
       logPosition,
       payload: copyOf(buffer.bytes, offset, length),
@@ -118,7 +118,7 @@ export class Queries {
   readonly #release = (query: WaitingQuery): boolean => {
     if (!('request' in query)) {
       const { serviceLink } = this.#links;
-      const isSent = query.isScreening ? serviceLink.sendScreening(query) : serviceLink.sendQuery(query);
+      const isSent = query.isValidation ? serviceLink.sendValidation(query) : serviceLink.sendQuery(query);
       this.releasedId = isSent ? query.queryId : this.releasedId;
       return isSent;
     }
@@ -140,10 +140,10 @@ export class Queries {
     if ('request' in query) {
       return true;
     }
-    const { clusterSessionId, queryId, isScreening, payload } = query;
+    const { clusterSessionId, queryId, isValidation, payload } = query;
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     const isTaken =
-      isScreening ||
+      isValidation ||
       !state.sessions.isOpen(clusterSessionId) ||
       (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
     if (isTaken) {

@@ -11,7 +11,7 @@ const SCHEMA_VERSION = 17;
 /** The fields of AcceptAdmission as a plain object. */
 export interface AcceptAdmissionFields {
   readonly serviceId: number;
-  readonly screens: boolean;
+  readonly validates: boolean;
   readonly hasTypedCalls: boolean;
 }
 
@@ -63,12 +63,12 @@ export class AcceptAdmissionFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
-  /** It answers a ScreeningRequest. */
-  get screens(): boolean {
+  /** It answers a ValidationRequest. */
+  get validates(): boolean {
     return this.buffer.getInt32(this.offset + 4) === 1;
   }
 
-  set screens(value: boolean) {
+  set validates(value: boolean) {
     this.buffer.putInt32(this.offset + 4, value ? 1 : 0);
   }
 
@@ -104,7 +104,7 @@ export class AcceptAdmissionFlyweight implements SbeFlyweight {
   toObject(): AcceptAdmissionFields {
     return {
       serviceId: this.serviceId,
-      screens: this.screens,
+      validates: this.validates,
       hasTypedCalls: this.hasTypedCalls,
     };
   }
@@ -112,7 +112,7 @@ export class AcceptAdmissionFlyweight implements SbeFlyweight {
   /** Sets all fields in the order of the schema. */
   set(values: AcceptAdmissionFields): this {
     this.serviceId = values.serviceId;
-    this.screens = values.screens;
+    this.validates = values.validates;
     this.hasTypedCalls = values.hasTypedCalls;
     return this;
   }

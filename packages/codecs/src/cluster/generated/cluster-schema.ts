@@ -67,8 +67,6 @@ import { RewriteRefusalFlyweight } from './rewrite-refusal.ts';
 import { RewriteRequestFlyweight } from './rewrite-request.ts';
 import { ScheduleTimerAtFlyweight } from './schedule-timer-at.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
-import { ScreeningRequestFlyweight } from './screening-request.ts';
-import { ScreeningResultFlyweight } from './screening-result.ts';
 import { ServiceAckFlyweight } from './service-ack.ts';
 import { ServiceCostsFlyweight } from './service-costs.ts';
 import { ServiceDigestFlyweight } from './service-digest.ts';
@@ -95,6 +93,8 @@ import { TerminationPositionFlyweight } from './termination-position.ts';
 import { TimerEventFlyweight } from './timer-event.ts';
 import { TimerFlyweight } from './timer.ts';
 import { TransferLeadershipRequestFlyweight } from './transfer-leadership-request.ts';
+import { ValidationRequestFlyweight } from './validation-request.ts';
+import { ValidationResultFlyweight } from './validation-result.ts';
 import { VoteFlyweight } from './vote.ts';
 
 /** The messages between clients, members and services of a cluster, and the contents of its log and snapshots. */
@@ -194,8 +194,8 @@ export const CLUSTER_SCHEMA = {
     AcceptAdmission: { templateId: 1150, sinceVersion: 0, Flyweight: AcceptAdmissionFlyweight },
     ServiceCosts: { templateId: 1151, sinceVersion: 0, Flyweight: ServiceCostsFlyweight },
     CallPrice: { templateId: 1152, sinceVersion: 0, Flyweight: CallPriceFlyweight },
-    ScreeningRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ScreeningRequestFlyweight },
-    ScreeningResult: { templateId: 1154, sinceVersion: 0, Flyweight: ScreeningResultFlyweight },
+    ValidationRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ValidationRequestFlyweight },
+    ValidationResult: { templateId: 1154, sinceVersion: 0, Flyweight: ValidationResultFlyweight },
     CostsRequest: { templateId: 1155, sinceVersion: 0, Flyweight: CostsRequestFlyweight },
     RelayRequest: { templateId: 1160, sinceVersion: 0, Flyweight: RelayRequestFlyweight },
     RelayEvent: { templateId: 1161, sinceVersion: 0, Flyweight: RelayEventFlyweight },

@@ -120,7 +120,7 @@ export class ServiceCostsSessions {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** Bytes of the log that the service has refused as junk. */
+  /** Bytes of the log that the service has refused as invalid. */
   get refusedLength(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }

@@ -21,7 +21,7 @@ export interface CommandCall<Name extends BuiltInCommand> {
 }
 
 /**
- * A handler first checks, and changes nothing. It returns the function that makes the change. Screening runs only the
+ * A handler first checks, and changes nothing. It returns the function that makes the change. Validation runs only the
  * checks, so it can refuse before the log whatever they would refuse in it.
  */
 export type CommandHandlers<Names extends BuiltInCommand> = {

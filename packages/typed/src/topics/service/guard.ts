@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
- * code looks at its input: in the log, in screening, and at a standby. See ADR 254.
+ * code looks at its input: in the log, in validation, and at a standby. See ADR 254.
  */
 
 import type { ClientSession } from '@aeron/cluster';

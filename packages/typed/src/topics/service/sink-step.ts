@@ -47,7 +47,7 @@ export function applyStep(
   return execution;
 }
 
-/** For screening. It leaves out the order, because the steps before this one may be on their way through the log. */
+/** For validation. It leaves out the order, because the steps before this one may be on their way through the log. */
 export function refusalOfStep(
   dependencies: TopicDependencies,
   session: ClientSession,

@@ -3,7 +3,8 @@
  * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
  * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  *
- * Junk is whatever screening would refuse. There is no second list of it, so a new check can't be forgotten in one.
+ * A request is invalid if this class would reject it. There is no second list, so a new check can't be forgotten in
+ * one.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -51,7 +52,7 @@ const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers clients too often');
 
-/** What screening says about one request. */
+/** What validation says about one request. */
 type Verdict =
   /** The caller may make the call. `row` is undefined for a command of the service itself. */
   | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRepeat: boolean }
@@ -68,7 +69,7 @@ export function forgotten(clientId: number): Failure {
   return failure('CLIENT_FORGOTTEN', `no client has this id and secret: clientId=${clientId}`);
 }
 
-export class Screening {
+export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #answerQuery: QueryAnswerer;
   /** For each session, the time at which its tolerated requests so far are paid for. */
@@ -91,14 +92,15 @@ export class Screening {
     this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
-  /** Whether a message of the log should not have got there. Then the leader screens the next ones of its caller. */
-  isJunk(session: ClientSession, message: unknown): boolean {
+  /** Whether a message of the log should not have got there. Then the leader validates the next ones of its caller. */
+  isInvalid(session: ClientSession, message: unknown): boolean {
     for (const { request, verdict } of this.#verdictsOf(session, message)) {
       if (verdict.kind === 'entitled') {
         return false;
       }
       if (request?.type === HELLO) {
-        // A caller that `*` refuses will probably send junk, so it is screened from its first command on.
+        // A caller that `*` refuses will probably send invalid requests, so its messages are validated from its first
+        // command on.
         return !(this.#tryPay(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null);
       }
     }
@@ -111,10 +113,10 @@ export class Screening {
    * @param length of the encoded message.
    * @returns whether it has one.
    */
-  screen(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
+  validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
-    // At a full disk, a list that passes is screened again call by call, and only then takes from the reserve.
+    // At a full disk, a list that passes is validated again call by call, and only then takes from the reserve.
     const reserveLength = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, verdict } of this.#verdictsOf(session, message)) {

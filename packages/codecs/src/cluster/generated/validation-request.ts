@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ScreeningRequest, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+/**
+ * ValidationRequest, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -16,11 +18,11 @@ const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** The empty groups and data behind the fixed fields of a ScreeningRequest. */
+/** The empty groups and data behind the fixed fields of a ValidationRequest. */
 const EMPTY_TAIL = new Uint8Array(4);
 
-/** The fields of ScreeningRequest as a plain object. */
-export interface ScreeningRequestFields {
+/** The fields of ValidationRequest as a plain object. */
+export interface ValidationRequestFields {
   readonly clusterSessionId: number;
   readonly logPosition: number;
   readonly queryId: number;
@@ -34,7 +36,7 @@ export interface ScreeningRequestFields {
  *
  * @source aeron-cluster-codecs.xml template 1153
  */
-export class ScreeningRequestFlyweight implements SbeFlyweight {
+export class ValidationRequestFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -156,7 +158,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): ScreeningRequestFields {
+  toObject(): ValidationRequestFields {
     return {
       clusterSessionId: this.clusterSessionId,
       logPosition: this.logPosition,
@@ -168,7 +170,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ScreeningRequestFields): this {
+  set(values: ValidationRequestFields): this {
     this.clusterSessionId = values.clusterSessionId;
     this.logPosition = values.logPosition;
     this.queryId = values.queryId;
@@ -179,6 +181,6 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('ScreeningRequest', this);
+    return describeMessage('ValidationRequest', this);
   }
 }

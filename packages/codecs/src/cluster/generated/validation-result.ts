@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ScreeningResult, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+/** ValidationResult, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
@@ -8,19 +8,19 @@ const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** The fields of ScreeningResult as a plain object. */
-export interface ScreeningResultFields {
+/** The fields of ValidationResult as a plain object. */
+export interface ValidationResultFields {
   readonly clusterSessionId: number;
   readonly queryId: number;
   readonly isAdmitted: boolean;
 }
 
 /**
- * Answers a ScreeningRequest.
+ * Answers a ValidationRequest.
  *
  * @source aeron-cluster-codecs.xml template 1154
  */
-export class ScreeningResultFlyweight implements SbeFlyweight {
+export class ValidationResultFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -99,7 +99,7 @@ export class ScreeningResultFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): ScreeningResultFields {
+  toObject(): ValidationResultFields {
     return {
       clusterSessionId: this.clusterSessionId,
       queryId: this.queryId,
@@ -108,7 +108,7 @@ export class ScreeningResultFlyweight implements SbeFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: ScreeningResultFields): this {
+  set(values: ValidationResultFields): this {
     this.clusterSessionId = values.clusterSessionId;
     this.queryId = values.queryId;
     this.isAdmitted = values.isAdmitted;
@@ -116,6 +116,6 @@ export class ScreeningResultFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('ScreeningResult', this);
+    return describeMessage('ValidationResult', this);
   }
 }

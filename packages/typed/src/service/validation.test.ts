@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Screening decides more than rights. These tests are about hellos, copies, lists and a full disk. */
+/** Validation decides more than rights. These tests are about hellos, copies, lists and a full disk. */
 
 import { ENTRY_OVERHEAD_LENGTH } from '@aeron/cluster/protocol/session-header';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
@@ -28,8 +28,8 @@ function start(definition: Definition = shop) {
 
 const times = <Item>(count: number, make: () => Item): Item[] => Array.from({ length: count }, make);
 /** How many of 20 copies of the message get into the log. */
-const passCountOf = (client: TestClient, ...screened: Parameters<TestClient['screen']>) =>
-  times(20, () => client.screen(...screened)).filter(({ passes }) => passes).length;
+const passCountOf = (client: TestClient, ...validated: Parameters<TestClient['validate']>) =>
+  times(20, () => client.validate(...validated)).filter(({ passes }) => passes).length;
 const refused = (code: string, text: string, data?: string) => ({
   passes: false,
   outcome: { code, message: expect.stringContaining(text), data },
@@ -39,24 +39,24 @@ describe('a hello', () => {
   it('passes eight times at once and then once a second, but always for a member', () => {
     const { service, ann } = start();
     expect(passCountOf(ann, ann.hello())).toBe(8);
-    expect(ann.screen(ann.hello())).toMatchObject(refused('LIMIT_REACHED', 'too often'));
+    expect(ann.validate(ann.hello())).toMatchObject(refused('LIMIT_REACHED', 'too often'));
     service.nowNs += 2e9;
     expect([ann, service.connect(MEMBER)].map((client) => passCountOf(client, client.hello()))).toEqual([2, 20]);
   });
 
-  it('is junk in the log if it comes too often', () => {
+  it('is invalid in the log if it comes too often', () => {
     const { ann } = start();
-    expect(times(9, () => ann.log(ann.hello()).isJunk).indexOf(true)).toBe(8);
+    expect(times(9, () => ann.log(ann.hello()).isInvalid).indexOf(true)).toBe(8);
   });
 
   it.each<[string, () => boolean, boolean]>([
     ['allows', () => true, false],
     ['forbids', () => false, true],
     ['throws for', () => JSON.parse('{'), true],
-  ])("of a caller that '*' %s", (_, permission, isJunk) => {
+  ])("of a caller that '*' %s", (_, permission, isInvalid) => {
     const { service, ann } = start(shop.allow('*', permission));
     const { resultHash } = service.state.scalars;
-    expect(ann.log(ann.hello())).toMatchObject({ outcome: { code: null }, isJunk });
+    expect(ann.log(ann.hello())).toMatchObject({ outcome: { code: null }, isInvalid });
     expect(service.state.scalars.resultHash).toBe(resultHash);
   });
 });
@@ -64,30 +64,35 @@ describe('a hello', () => {
 it('an announcement needs the secret, even from a member', () => {
   const member = start().service.connect(MEMBER);
   const forged = messageFor(member, 'announce', { secret: 'guess' });
-  expect([member.screen(forged), member.log(forged)]).toMatchObject([{ passes: false, answers: [] }, { isJunk: true }]);
+  expect([member.validate(forged), member.log(forged)]).toMatchObject([
+    { passes: false, answers: [] },
+    { isInvalid: true },
+  ]);
 });
 
 describe('a command', () => {
   it('needs a known name, and a caller of the same identity with its secret', () => {
     const { service, ann } = start();
     const forgotten = refused('CLIENT_FORGOTTEN', 'clientId=1');
-    expect(ann.screen(ann.command('steal'))).toMatchObject(refused('UNKNOWN_CALL', 'among the commands', 'not-logged'));
-    expect(ann.screen(ann.command('order', 1, { secret: 1 }))).toMatchObject(forgotten);
-    expect(service.connect('eve').screen(ann.command('order'))).toMatchObject(forgotten);
+    expect(ann.validate(ann.command('steal'))).toMatchObject(
+      refused('UNKNOWN_CALL', 'among the commands', 'not-logged'),
+    );
+    expect(ann.validate(ann.command('order', 1, { secret: 1 }))).toMatchObject(forgotten);
+    expect(service.connect('eve').validate(ann.command('order'))).toMatchObject(forgotten);
   });
 
   it('gets no answer when its caller no longer waits for it', () => {
     const { ann } = start();
     ann.log(ann.command('order', 1, { id: 51, oldestPendingId: 50 }));
-    expect(ann.screen(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, answers: [] });
-    expect(ann.screen(ann.command('order', 1, { id: 50 })).passes).toBe(true);
+    expect(ann.validate(ann.command('order', 1, { id: 49 }))).toMatchObject({ passes: false, answers: [] });
+    expect(ann.validate(ann.command('order', 1, { id: 50 })).passes).toBe(true);
   });
 
-  it('that has run is no junk, even if it has failed, or could not run again', () => {
+  it('that has run is not invalid, even if it has failed, or could not run again', () => {
     let askedCount = 0;
     const { ann } = start(shop.allow('miss', () => askedCount++ === 0));
-    expect(ann.log(ann.command('miss'))).toMatchObject({ outcome: { code: 'SOLD_OUT' }, isJunk: false });
-    expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isJunk: false });
+    expect(ann.log(ann.command('miss'))).toMatchObject({ outcome: { code: 'SOLD_OUT' }, isInvalid: false });
+    expect(ann.log(messageFor(ann, 'aeron.delete'))).toMatchObject({ outcome: { code: null }, isInvalid: false });
   });
 
   it('that has run gets its first answer without the log, after its caller has lost the permission', () => {
@@ -95,7 +100,7 @@ describe('a command', () => {
     const command = ann.command('order');
     ann.log(command);
     service.replaceCode(closed);
-    expect(ann.screen(command)).toMatchObject({ passes: false, outcome: { code: null, result: 'x' } });
+    expect(ann.validate(command)).toMatchObject({ passes: false, outcome: { code: null, result: 'x' } });
   });
 
   it('without a permission is tolerated a few times, if it is short and its idempotency key has an answer', () => {
@@ -111,27 +116,27 @@ describe('a command', () => {
 describe('a list', () => {
   it('passes if one of its commands does, and is otherwise answered call by call', () => {
     const { ann } = start();
-    const junk = [ann.command('steal'), ann.hello(), messageFor(ann, 'aeron.topics'), []];
-    const { passes, answers } = ann.screen(junk);
+    const invalid = [ann.command('steal'), ann.hello(), messageFor(ann, 'aeron.topics'), []];
+    const { passes, answers } = ann.validate(invalid);
     expect(answers.map(({ outcome }) => codeOf(outcome))).toEqual([
       'UNKNOWN_CALL',
       ...times(3, () => 'INVALID_MESSAGE'),
     ]);
-    expect([passes, ann.log(junk).isJunk]).toEqual([false, true]);
-    expect(ann.screen([...junk, ann.command('order')])).toMatchObject({ passes: true, answers: [] });
+    expect([passes, ann.log(invalid).isInvalid]).toEqual([false, true]);
+    expect(ann.validate([...invalid, ann.command('order')])).toMatchObject({ passes: true, answers: [] });
   });
 
   it('has at most 1,000 commands', () => {
     const { ann } = start();
     const listOf = (count: number) => times(count, () => ann.command('order'));
-    expect(ann.screen(listOf(1000)).passes).toBe(true);
-    expect(ann.screen(listOf(1001))).toMatchObject(refused('INVALID_MESSAGE', 'envelope'));
+    expect(ann.validate(listOf(1000)).passes).toBe(true);
+    expect(ann.validate(listOf(1001))).toMatchObject(refused('INVALID_MESSAGE', 'envelope'));
   });
 
   it('is left to the log when its checks have done more than the work of one handler', () => {
     const { ann } = start();
     const resets = (count: number) => times(count, () => messageFor(ann, 'aeron.reset', { consumer: 'missing' }));
-    expect([3, 4].map((count) => ann.screen(resets(count)).passes)).toEqual([false, true]);
+    expect([3, 4].map((count) => ann.validate(resets(count)).passes)).toEqual([false, true]);
   });
 
   it.each([
@@ -142,7 +147,7 @@ describe('a list', () => {
     const command = ann.command('order', length);
     ann.log(command);
     service.replaceCode(closed);
-    const { passes, answers } = ann.screen(times(100, () => command));
+    const { passes, answers } = ann.validate(times(100, () => command));
     expect([passes, answers.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
   });
 });
@@ -153,10 +158,10 @@ describe('at a full disk', () => {
     const withKey = () => ann.command('order', 1, { idempotencyKey: 'key' });
     const messages = [ann.command('order'), messageFor(ann, 'aeron.publish')];
     for (const message of [...messages, withKey()]) {
-      expect(ann.screen(message, FULL)).toMatchObject(refused('DISK_FULL', 'need space', 'not-logged'));
+      expect(ann.validate(message, FULL)).toMatchObject(refused('DISK_FULL', 'need space', 'not-logged'));
       ann.log(message);
     }
-    expect([...messages, withKey()].map((message) => ann.screen(message, FULL).passes)).toEqual([true, true, true]);
+    expect([...messages, withKey()].map((message) => ann.validate(message, FULL).passes)).toEqual([true, true, true]);
   });
 
   it('a caller has one quota of the reserve for its consumers, and one for its other calls, until a snapshot', () => {
@@ -165,9 +170,9 @@ describe('at a full disk', () => {
     const [take, deletion] = [messageFor(ann, 'aeron.take'), messageFor(ann, 'aeron.delete')];
     expect([passCountOf(ann, take), usage().used]).toEqual([20, 0]);
     expect([passCountOf(ann, take, FULL), usage()]).toEqual([3, { identity: 'ann', used: 3000, limit: 3000 }]);
-    expect(ann.screen(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogLength', 'not-logged'));
+    expect(ann.validate(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogLength', 'not-logged'));
     expect([passCountOf(ann, deletion, FULL), passCountOf(ann, ann.hello(), FULL)]).toEqual([3, 0]);
-    service.requests.screening.onSnapshot();
+    service.requests.validation.onSnapshot();
     expect([usage().used, passCountOf(ann, deletion, FULL), usage().used]).toEqual([0, 3, 3000]);
   });
 
@@ -189,7 +194,7 @@ describe('at a full disk', () => {
     expect(clients.map((client) => passCountOf(client, client.hello(), FULL))).toEqual([3, 0, 2, 20]);
   });
 
-  it('a list takes nothing from the reserve, because each of its calls is screened again', () => {
+  it('a list takes nothing from the reserve, because each of its calls is validated again', () => {
     const { ann } = start();
     const take = messageFor(ann, 'aeron.take');
     expect([passCountOf(ann, [take, take], FULL), passCountOf(ann, [take], FULL)]).toEqual([20, 3]);
