@@ -142,19 +142,19 @@ function checkRead(subscriber: Subscriber): void {
   for (const follower of subscriber.followers.values()) {
     const missing = follower.missing();
     expectThat(missing === undefined, () => `never read: ${JSON.stringify(missing)} by ${follower.image}`);
-    const { ledger, image } = follower;
-    expectThat(ledger.isOpen, () => `image of a stream that ended: ${image} openPublishers=${ledger.openPublishers}`);
+    const { model, image } = follower;
+    expectThat(model.isOpen, () => `image of a stream that ended: ${image} openPublishers=${model.openPublishers}`);
   }
 }
 
 /** Checks that each subscription has images of exactly the streams that match it. */
-function checkLinked({ plan, ledgers }: Simulation, client: ClientNode, subscriber: Subscriber): void {
-  const linked = new Set([...subscriber.followers.values()].map(({ ledger }) => ledger));
-  for (const ledger of ledgers.values()) {
+function checkLinked({ plan, models }: Simulation, client: ClientNode, subscriber: Subscriber): void {
+  const linked = new Set([...subscriber.followers.values()].map(({ model }) => model));
+  for (const model of models.values()) {
     const mayBeLeftOut = !subscriber.wishes.isRejoin;
-    if (ledger.isOpen && subscriber.wants(ledger) && plan.medium.reaches(ledger, client, subscriber) && !mayBeLeftOut) {
-      const details = (): string => `stream=${ledger.key} subscription=${subscriber.subscription}`;
-      expectThat(linked.has(ledger), () => `no image: ${details()}`);
+    if (model.isOpen && subscriber.wants(model) && plan.medium.reaches(model, client, subscriber) && !mayBeLeftOut) {
+      const details = (): string => `stream=${model.key} subscription=${subscriber.subscription}`;
+      expectThat(linked.has(model), () => `no image: ${details()}`);
     }
   }
 }

@@ -2,7 +2,7 @@
 /** The parameters of a scenario: its nodes, their possible actions, and its length. */
 import type { Image, Publication } from '@aeron/client';
 import type { Action } from './actions/action.ts';
-import type { StreamLedger } from './model/stream-ledger.ts';
+import type { StreamModel } from './model/stream-model.ts';
 import type { ClientNode } from './nodes/client-node.ts';
 import type { DriverNode, DriverNodeOptions } from './nodes/driver-node.ts';
 import type { Subscriber } from './nodes/subscriber.ts';
@@ -20,7 +20,7 @@ export interface Medium {
   keyOfPublication(node: ClientNode, publication: Publication): string;
   keyOfImage(node: ClientNode, image: Image): string;
   /** Whether a subscriber of this client must have an image of the stream when there are no faults. */
-  reaches(ledger: StreamLedger, node: ClientNode, subscriber: Subscriber): boolean;
+  reaches(model: StreamModel, node: ClientNode, subscriber: Subscriber): boolean;
   /** The counters of an idle driver for its streams, each described by `describeCounter`. */
   streamCounters(driver: DriverNode, clients: readonly ClientNode[]): string[];
 }

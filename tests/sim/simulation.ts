@@ -11,7 +11,7 @@ import type { Image, Publication } from '@aeron/client';
 import { SimulatedWorld } from '@aeron/core/testing';
 import type { Action } from './actions/action.ts';
 import { comeToRest, endAll } from './calm.ts';
-import { StreamLedger } from './model/stream-ledger.ts';
+import { StreamModel } from './model/stream-model.ts';
 import { type ClientDependencies, ClientNode } from './nodes/client-node.ts';
 import { DriverNode } from './nodes/driver-node.ts';
 import type { Plan } from './plan.ts';
@@ -40,7 +40,7 @@ export class Simulation implements ClientDependencies {
   readonly plan: Plan;
   readonly drivers: readonly DriverNode[];
   readonly clients: readonly ClientNode[];
-  readonly ledgers = new Map<string, StreamLedger>();
+  readonly models = new Map<string, StreamModel>();
   /** Last of the things that happened. */
   readonly trace: string[] = [];
   messageCount = 0;
@@ -88,7 +88,7 @@ export class Simulation implements ClientDependencies {
       virtualMs: this.world.nowNs / NS_PER_MS,
       messages: this.messageCount,
       checkedLength: this.clients.reduce((sum, client) => sum + client.checkedLength, 0),
-      images: [...this.ledgers.values()].reduce((sum, ledger) => sum + ledger.imageCount, 0),
+      images: [...this.models.values()].reduce((sum, model) => sum + model.imageCount, 0),
       actions: this.#actionCounts,
       fingerprint: this.#fingerprint,
     };
@@ -147,23 +147,23 @@ export class Simulation implements ClientDependencies {
     }
   }
 
-  ledgerOfPublication(node: ClientNode, publication: Publication): StreamLedger {
+  modelOfPublication(node: ClientNode, publication: Publication): StreamModel {
     const { sessionId, streamId, initialTermId, termBufferLength: termLength, maxPayloadLength } = publication;
     const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
-    return this.#ledger(this.plan.medium.keyOfPublication(node, publication), info);
+    return this.#model(this.plan.medium.keyOfPublication(node, publication), info);
   }
 
-  ledgerOfImage(node: ClientNode, image: Image): StreamLedger {
+  modelOfImage(node: ClientNode, image: Image): StreamModel {
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength } = image;
     const { streamId } = image.subscription;
     const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - 32 };
-    return this.#ledger(this.plan.medium.keyOfImage(node, image), info);
+    return this.#model(this.plan.medium.keyOfImage(node, image), info);
   }
 
-  #ledger(key: string, info: StreamLedger['info']): StreamLedger {
-    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, info);
-    this.ledgers.set(key, ledger);
-    return ledger;
+  #model(key: string, info: StreamModel['info']): StreamModel {
+    const model = this.models.get(key) ?? new StreamModel(key, info);
+    this.models.set(key, model);
+    return model;
   }
 
   async #actAtRandom(): Promise<void> {

@@ -27,6 +27,18 @@ channel without keys. Addresses can be forged, so only keys keep peers apart for
 
 Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID}, which \`aeron-stat\` shows. [Limits](../limits.md) lists the fixed sizes of tables and buffers.`;
 
+const QUOTAS = `## Quotas
+
+A quota is the part of a limit that one peer or caller may use. Three mechanisms keep quotas, each with its own formula:
+
+| class | what it limits | for whom | one of them may use | replicated |
+| --- | --- | --- | --- | --- |
+| \`PeerQuotas\` | [streams, memory and sessions](#drivers-archives-and-members) of a driver, an archive or a consensus module | each identity of a peer | a fixed amount, as long as all peers together stay within their limit | no, each process counts for itself |
+| \`CallerQuotas\` | [the resources of a typed service](#typed-services), such as the bytes of topics | each caller | the limit, minus half of what the others use | yes, except for \`readers\` and \`reserveLogLength\`, which the member that answers counts |
+| \`GatewayQuotas\` | [the connections and buffers of a gateway](../limits.md#connections-and-requests-at-a-gateway) | each caller that a token names | three quarters of what the others have left | no, each gateway counts for itself |
+
+## Drivers, archives and members`;
+
 const TYPED = `## Typed services
 
 All that callers can make grow belongs to one of the following resources.
@@ -91,7 +103,7 @@ export function limitsPage(): string {
       atLimit,
     ]),
   );
-  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
+  return `${INTRODUCTION}\n\n${QUOTAS}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${resources}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

@@ -12,7 +12,7 @@ import { DirectBufferVector } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
-import { alignedFrameLength } from '../model/stream-ledger.ts';
+import { alignedFrameLength } from '../model/stream-model.ts';
 import type { ClientNode } from '../nodes/client-node.ts';
 import type { Publisher } from '../nodes/publisher.ts';
 import type { Simulation } from '../simulation.ts';
@@ -54,7 +54,7 @@ const offer = publicationAction('offer', 70, (publisher, simulation) => {
   const before = limitBefore(publisher);
   const result = offerInSomeForm(publisher, length, messageNumber, world.random.nextInt(4));
   return accepted(publisher, result, before, () => {
-    publisher.ledger.append(result, length, messageNumber, 'committed');
+    publisher.model.append(result, length, messageNumber, 'committed');
     return `length=${length} message=${messageNumber} position=${result}`;
   });
 });
@@ -67,7 +67,7 @@ const claim = publicationAction('claim', 8, (publisher, simulation) => {
   const result = publication.tryClaim(length, bufferClaim);
   return accepted(publisher, result, before, () => {
     const messageNumber = ++simulation.messageCount;
-    const entry = publisher.ledger.append(result, length, messageNumber, 'claimed');
+    const entry = publisher.model.append(result, length, messageNumber, 'claimed');
     publisher.claims.push({ claim: bufferClaim, entry, claimedNs: simulation.world.nowNs });
     return `length=${length} message=${messageNumber} position=${result}`;
   });
@@ -79,7 +79,7 @@ const finishClaim = publicationAction('finish claim', 20, (publisher, { world })
 });
 
 const appendPadding = publicationAction('append padding', 1, (publisher, simulation) => {
-  const { publication, ledger } = publisher;
+  const { publication, model } = publisher;
   if (!(publication instanceof ExclusivePublication)) {
     return undefined;
   }
@@ -87,7 +87,7 @@ const appendPadding = publicationAction('append padding', 1, (publisher, simulat
   const before = limitBefore(publisher);
   const result = publication.appendPadding(length);
   return accepted(publisher, result, before, () => {
-    ledger.appendVoid(result, alignedFrameLength(length));
+    model.appendVoid(result, alignedFrameLength(length));
     return `padding length=${length} position=${result}`;
   });
 });
@@ -104,14 +104,14 @@ const revoke = publicationAction('revoke', 0.3, (publisher, _simulation, client)
     return undefined;
   }
   client.closePublisher(publisher);
-  publisher.ledger.isRevoked = true;
+  publisher.model.isRevoked = true;
   publisher.publication.revoke();
   return '';
 });
 
 /** The application dies after moving the tail and before writing the header, so the claim has no length. */
 const killInClaim = publicationAction('kill client in a claim', 0.15, (publisher, simulation, client) => {
-  const { publication, ledger } = publisher;
+  const { publication, model } = publisher;
   if (!(publication instanceof ConcurrentPublication) || publication.position < 0) {
     return undefined;
   }
@@ -121,7 +121,7 @@ const killInClaim = publicationAction('kill client in a claim', 0.15, (publisher
   if (result < 0) {
     return undefined;
   }
-  ledger.append(result, length, ++simulation.messageCount, 'orphaned');
+  model.append(result, length, ++simulation.messageCount, 'orphaned');
   claimHolder.buffer.setMemory(claimHolder.offset - 32, 32, 0);
   client.kill();
   return `length=${length} position=${result}`;
@@ -168,7 +168,7 @@ function limitBefore({ publication }: Publisher): LimitBefore {
   return { position: publication.position, limit: publication.positionLimit };
 }
 
-/** Checks the result of an offer or claim. @param note adds it to the ledger. Called if it was accepted. */
+/** Checks the result of an offer or claim. @param note adds it to the model. Called if it was accepted. */
 function accepted(
   { publication }: Publisher,
   result: number,

@@ -27,12 +27,12 @@ function subscriptionAction(
   });
 }
 
-export const addSubscription = clientAction('add subscription', 4, (client, { world, plan, ledgers }) => {
+export const addSubscription = clientAction('add subscription', 4, (client, { world, plan, models }) => {
   const { random } = world;
   const { streamId, subscriptionChannel } = random.pick(plan.streams);
   const isTether = random.chance(0.85);
   const isRejoin = isTether || random.chance(0.5);
-  const known = [...ledgers.values()].filter(({ info }) => info.streamId === streamId);
+  const known = [...models.values()].filter(({ info }) => info.streamId === streamId);
   const sessionId = known.length > 0 && random.chance(0.15) ? random.pick(known).info.sessionId : undefined;
   const parameters = [
     ...(isTether ? [] : ['tether=false']),
@@ -72,9 +72,9 @@ const rejectImage = subscriptionAction('reject image', 0.2, (subscriber, { world
   if (followers.length === 0 || !client.isServed) {
     return undefined;
   }
-  const { image, ledger } = world.random.pick(followers);
+  const { image, model } = world.random.pick(followers);
   const coolDownMs = plan.imageLivenessTimeoutMs + plan.clientLivenessTimeoutMs + REQUEST_MARGIN_MS;
-  ledger.coolDownUntilNs = world.nowNs + coolDownMs * NS_PER_MS;
+  model.coolDownUntilNs = world.nowNs + coolDownMs * NS_PER_MS;
   const call = image.reject('by the simulation').catch((error: Error) => {
     if (!isTooLate(error)) {
       onProblem(error);

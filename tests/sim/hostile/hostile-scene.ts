@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The hostile client in a simulated cluster. What the members spend on it is read from their counters, and not from
- * their ledgers.
+ * their own accounts of the quotas.
  */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { cncFilePath, DRIVER_COUNTERS, mapCncFile } from '@aeron/codecs/internal';

@@ -10,7 +10,7 @@ import { Aeron, type Image } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
 import { ControlledAction } from '@aeron/client/low-level';
 import { AuthConnectRequestFlyweight } from '@aeron/codecs/archive';
-import { DATA_HEADER_BEGIN_FLAG, Ledger, LIMITS, MAX_CLIENT_INFO_LENGTH } from '@aeron/codecs/internal';
+import { DATA_HEADER_BEGIN_FLAG, LIMITS, MAX_CLIENT_INFO_LENGTH, PeerQuotas } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { ControlRequest } from '../../../packages/archive/src/server/control/control-request.ts';
 import { PositionWaits } from '../../../packages/archive/src/server/recording/position-waits.ts';
@@ -79,7 +79,7 @@ it.each([
 it('peers that never finish their messages lose their images, and a modest one goes on', async () => {
   const rejected: string[] = [];
   const delivered: string[] = [];
-  const ledger = new Ledger('ARCHIVE_ASSEMBLY', { increment: () => undefined });
+  const quotas = new PeerQuotas('ARCHIVE_ASSEMBLY', { increment: () => undefined });
   const peers = Array.from({ length: 40 }, (_, index) => {
     const { image, log } = new SubscriptionFixture().addImage({ termLength: index === 0 ? 65_536 : 4 * MIB });
     const identity = `client:${index}`;
@@ -93,7 +93,7 @@ it('peers that never finish their messages lose their images, and a modest one g
       delivered.push((header.context as Image).identity);
       return ControlledAction.CONTINUE;
     },
-    ledger,
+    quotas,
     () => undefined,
   );
   const subscription = { images: peers.map(({ image }) => image) };
@@ -207,10 +207,10 @@ describe('an archive', () => {
   });
 
   it('counts the answers to waits that a client does not read @nightly', async () => {
-    const ledgers = { POSITION_WAITS: { increment: () => undefined } };
+    const limitCounters = { POSITION_WAITS: { increment: () => undefined } };
     const added: { doWork(nowNs: number): number }[] = [];
     const dependencies = {
-      counters: { limits: ledgers },
+      counters: { limits: limitCounters },
       catalog: { find: () => ({ stopPosition: -1 }) },
       sessions: { add: (session: (typeof added)[number]) => added.push(session) },
       platform: { clock: { nanoTime: () => 0 }, files: { onSyncEnd: () => () => undefined } },

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows an image fragment by fragment and compares it with the ledger of its stream: every byte, in order, without
+ * Follows an image fragment by fragment and compares it with the model of its stream: every byte, in order, without
  * repetitions, gaps or foreign messages.
  */
 import type { Header, Image } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
 import { expectThat } from './expect.ts';
 import { expectPattern } from './message-pattern.ts';
-import { alignedFrameLength, type LedgerEntry, type StreamLedger } from './stream-ledger.ts';
+import { alignedFrameLength, type ModelEntry, type StreamModel } from './stream-model.ts';
 
 const HEADER_LENGTH = 32;
 const BEGIN_FLAG = 0x80;
@@ -15,25 +15,25 @@ const END_FLAG = 0x40;
 
 export class ImageFollower {
   readonly image: Image;
-  readonly ledger: StreamLedger;
+  readonly model: StreamModel;
   /** Whether the subscription is unreliable. It sees padding instead of lost messages. */
   readonly mayLose: boolean;
   /** Checked bytes of payload. */
   checkedLength = 0;
   /** Stream position after the last fragment. */
   #position: number;
-  /** Index of the ledger entry for the next fragment, or of an earlier one. */
+  /** Index of the model entry for the next fragment, or of an earlier one. */
   #index: number;
   #lastImagePosition: number;
 
-  constructor(image: Image, ledger: StreamLedger, mayLose = false) {
+  constructor(image: Image, model: StreamModel, mayLose = false) {
     this.image = image;
-    this.ledger = ledger;
+    this.model = model;
     this.mayLose = mayLose;
     this.#position = image.joinPosition;
     this.#lastImagePosition = image.joinPosition;
-    this.#index = ledger.indexAt(image.joinPosition);
-    const { info } = ledger;
+    this.#index = model.indexAt(image.joinPosition);
+    const { info } = model;
     const isSame =
       image.sessionId === info.sessionId &&
       image.initialTermId === info.initialTermId &&
@@ -43,7 +43,7 @@ export class ImageFollower {
   }
 
   onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
-    const { info } = this.ledger;
+    const { info } = this.model;
     const end = header.position;
     const start = end - alignedFrameLength(length);
     const isOfStream = header.sessionId === info.sessionId && header.streamId === info.streamId;
@@ -64,9 +64,9 @@ export class ImageFollower {
       start === nextStart || this.mayLose,
       () => `fragment left out: start=${start} next=${nextStart} of ${JSON.stringify(entry)}`,
     );
-    const fragmentIndex = (start - entry.start) / (this.ledger.info.maxPayloadLength + HEADER_LENGTH);
-    const from = fragmentIndex * this.ledger.info.maxPayloadLength;
-    const expectedLength = Math.min(this.ledger.info.maxPayloadLength, entry.length - from);
+    const fragmentIndex = (start - entry.start) / (this.model.info.maxPayloadLength + HEADER_LENGTH);
+    const from = fragmentIndex * this.model.info.maxPayloadLength;
+    const expectedLength = Math.min(this.model.info.maxPayloadLength, entry.length - from);
     const expectedFlags = (from === 0 ? BEGIN_FLAG : 0) | (from + expectedLength === entry.length ? END_FLAG : 0);
     const isRight = Number.isInteger(fragmentIndex) && length === expectedLength && flags === expectedFlags;
     expectThat(isRight, () => {
@@ -88,7 +88,7 @@ export class ImageFollower {
     this.#lastImagePosition = position;
     expectThat(position >= this.#position, () => `position=${position} is behind what was read=${this.#position}`);
     this.#skipTo(position);
-    const entry = this.ledger.entries[this.#index];
+    const entry = this.model.entries[this.#index];
     const isWhole = entry === undefined || entry.start >= position || position === this.#position || this.mayLose;
     expectThat(
       isWhole,
@@ -98,8 +98,8 @@ export class ImageFollower {
   }
 
   /** @returns the first missing message. */
-  missing(): LedgerEntry | undefined {
-    const { entries } = this.ledger;
+  missing(): ModelEntry | undefined {
+    const { entries } = this.model;
     for (let i = this.#index; i < entries.length; i++) {
       const entry = entries[i];
       if (entry !== undefined && entry.end > this.#position && entry.state === 'committed') {
@@ -113,10 +113,10 @@ export class ImageFollower {
     return this.#position;
   }
 
-  #entryAt(start: number): LedgerEntry {
+  #entryAt(start: number): ModelEntry {
     expectThat(start >= this.#position, () => `read twice: start=${start} position=${this.#position}`);
     this.#skipTo(start);
-    const entry = this.ledger.entries[this.#index];
+    const entry = this.model.entries[this.#index];
     expectThat(entry !== undefined && entry.start <= start, () => `nobody published this: start=${start}`);
     expectThat(entry.state === 'committed', () => `read before it was committed: ${JSON.stringify(entry)}`);
     return entry;
@@ -124,7 +124,7 @@ export class ImageFollower {
 
   /** Checks that no message before the position is missing. */
   #skipTo(position: number): void {
-    const { entries } = this.ledger;
+    const { entries } = this.model;
     for (let entry = entries[this.#index]; entry !== undefined && entry.end <= position; ) {
       if (entry.end > this.#position && !this.mayLose) {
         const isOwed = entry.state === 'committed' || entry.state === 'claimed';

@@ -7,7 +7,7 @@ import { Aeron, type Counter, type Image, type Publication, RegistrationError } 
 import { isAeronError } from '@aeron/core';
 import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
-import type { StreamLedger } from '../model/stream-ledger.ts';
+import type { StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from './driver-node.ts';
 import { Publisher } from './publisher.ts';
 import { Subscriber, type SubscriberWishes } from './subscriber.ts';
@@ -42,9 +42,9 @@ interface PendingAdd {
 /** The parts of the simulation that a client uses. */
 export interface ClientDependencies {
   readonly world: SimulatedWorld;
-  /** The ledger for a publication or an image of this client. */
-  ledgerOfPublication(node: ClientNode, publication: Publication): StreamLedger;
-  ledgerOfImage(node: ClientNode, image: Image): StreamLedger;
+  /** The model for a publication or an image of this client. */
+  modelOfPublication(node: ClientNode, publication: Publication): StreamModel;
+  modelOfImage(node: ClientNode, image: Image): StreamModel;
   readonly onProblem: (problem: Error) => void;
   /** Whether the disk was full at some time since this virtual time. */
   wasDiskFullSince(timeNs: number): boolean;
@@ -279,7 +279,7 @@ export class ClientNode {
     const { registrationId } = image.subscription;
     const subscriber = this.subscribers.find((each) => each.registrationId === registrationId);
     expectThat(subscriber !== undefined, () => `image for an unknown subscription: ${image}`);
-    subscriber.onAvailable(image, this.#dependencies.ledgerOfImage(this, image));
+    subscriber.onAvailable(image, this.#dependencies.modelOfImage(this, image));
   }
 
   #onUnavailableImage(image: Image): void {
@@ -292,12 +292,12 @@ export class ClientNode {
     if (!this.aeron.isClosed) {
       follower.onPolled(); // otherwise its position counter may belong to another stream now
     }
-    const { ledger } = follower;
-    const isCut = ledger.isRevoked || this.#dependencies.world.nowNs <= ledger.coolDownUntilNs;
+    const { model } = follower;
+    const isCut = model.isRevoked || this.#dependencies.world.nowNs <= model.coolDownUntilNs;
     if (subscriber.isClosing || this.aeron.isClosed || !subscriber.wishes.isTether || isCut) {
       return;
     }
-    expectThat(!ledger.isOpen, () => `image of an open stream went: ${image}`);
+    expectThat(!model.isOpen, () => `image of an open stream went: ${image}`);
     const missing = follower.missing();
     expectThat(missing === undefined, () => `stream ended before all was read: ${image} ${JSON.stringify(missing)}`);
     expectThat(image.isEndOfStream, () => `image went before the end of its stream: ${image}`);
@@ -369,8 +369,8 @@ export class ClientNode {
     if (publication === null) {
       return false;
     }
-    const ledger = this.#dependencies.ledgerOfPublication(this, publication);
-    this.publishers.push(new Publisher(publication, isExclusive, ledger));
+    const model = this.#dependencies.modelOfPublication(this, publication);
+    this.publishers.push(new Publisher(publication, isExclusive, model));
     return true;
   }
 }

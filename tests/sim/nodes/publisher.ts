@@ -1,31 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A publication of a simulated application, with the ledger that records what it publishes. */
+/** A publication of a simulated application, with the model that records what it publishes. */
 import { BufferClaim, type Publication } from '@aeron/client';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
-import type { LedgerEntry, StreamLedger } from '../model/stream-ledger.ts';
+import type { ModelEntry, StreamModel } from '../model/stream-model.ts';
 
 /** A pending claim. */
 export interface OpenClaim {
   readonly claim: BufferClaim;
-  readonly entry: LedgerEntry;
+  readonly entry: ModelEntry;
   readonly claimedNs: number;
 }
 
 export class Publisher {
   readonly publication: Publication;
   readonly isExclusive: boolean;
-  readonly ledger: StreamLedger;
+  readonly model: StreamModel;
   readonly claims: OpenClaim[] = [];
   #lastPosition: number;
   #isCounted = true;
 
-  constructor(publication: Publication, isExclusive: boolean, ledger: StreamLedger) {
+  constructor(publication: Publication, isExclusive: boolean, model: StreamModel) {
     this.publication = publication;
     this.isExclusive = isExclusive;
-    this.ledger = ledger;
+    this.model = model;
     this.#lastPosition = publication.position;
-    ledger.openPublishers++;
+    model.openPublishers++;
   }
 
   /** Call this regularly while it is open. */
@@ -71,7 +71,7 @@ export class Publisher {
     this.claims.length = 0;
     if (this.#isCounted) {
       this.#isCounted = false;
-      this.ledger.openPublishers--;
+      this.model.openPublishers--;
     }
   }
 }

@@ -5,7 +5,7 @@ import { ControlledAction } from '@aeron/client/low-level';
 import type { AtomicBuffer } from '@aeron/core';
 import { expectThat, violated } from '../model/expect.ts';
 import { ImageFollower } from '../model/image-follower.ts';
-import { alignedFrameLength, type StreamLedger } from '../model/stream-ledger.ts';
+import { alignedFrameLength, type StreamModel } from '../model/stream-model.ts';
 
 /** Parameters in the URI of the subscription. */
 export interface SubscriberWishes {
@@ -41,19 +41,16 @@ export class Subscriber {
     this.wishes = wishes;
   }
 
-  wants(ledger: StreamLedger): boolean {
+  wants(model: StreamModel): boolean {
     const { streamId, sessionId } = this.wishes;
-    return streamId === ledger.info.streamId && (sessionId === undefined || sessionId === ledger.info.sessionId);
+    return streamId === model.info.streamId && (sessionId === undefined || sessionId === model.info.sessionId);
   }
 
-  onAvailable(image: Image, ledger: StreamLedger): void {
+  onAvailable(image: Image, model: StreamModel): void {
     expectThat(!this.followers.has(image.correlationId), () => `image came twice: ${image}`);
-    expectThat(
-      this.wants(ledger),
-      () => `image that was not asked for: ${image} wishes=${JSON.stringify(this.wishes)}`,
-    );
-    ledger.imageCount++;
-    this.followers.set(image.correlationId, new ImageFollower(image, ledger, this.wishes.mayLose));
+    expectThat(this.wants(model), () => `image that was not asked for: ${image} wishes=${JSON.stringify(this.wishes)}`);
+    model.imageCount++;
+    this.followers.set(image.correlationId, new ImageFollower(image, model, this.wishes.mayLose));
   }
 
   onUnavailable(image: Image): ImageFollower {
@@ -87,7 +84,7 @@ export class Subscriber {
   /** Checks a block of complete frames. */
   readonly onBlock = (buffer: AtomicBuffer, offset: number, length: number, sessionId: number): void => {
     const follower = this.#followerOfBlock(sessionId, offset, buffer.getInt32(offset + TERM_ID_OFFSET));
-    const { initialTermId, termLength } = follower.ledger.info;
+    const { initialTermId, termLength } = follower.model.info;
     for (let frameOffset = offset; frameOffset < offset + length; ) {
       const frameLength = buffer.getInt32(frameOffset);
       const payloadLength = frameLength - HEADER_LENGTH;
@@ -105,8 +102,8 @@ export class Subscriber {
   /** A reopened session can have two images for a while: the old one, which is still read, and the new one. */
   #followerOfBlock(sessionId: number, offset: number, termId: number): ImageFollower {
     for (const follower of this.followers.values()) {
-      const { image, ledger } = follower;
-      const { initialTermId, termLength } = ledger.info;
+      const { image, model } = follower;
+      const { initialTermId, termLength } = model.info;
       const position = ((termId - initialTermId) | 0) * termLength + offset;
       if (image.sessionId === sessionId && !image.isClosed && image.position === position) {
         return follower;

@@ -9,7 +9,7 @@ import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { isAeronError } from '@aeron/core';
 import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
-import type { StreamInfo, StreamLedger } from '../model/stream-ledger.ts';
+import type { StreamInfo, StreamModel } from '../model/stream-model.ts';
 import type { DriverNode } from '../nodes/driver-node.ts';
 import { Publisher } from '../nodes/publisher.ts';
 import { Subscriber } from '../nodes/subscriber.ts';
@@ -31,7 +31,7 @@ const TOLERATED_ERRORS = [/^failed to map log buffer: .*ENOENT/];
 /** The parts of the simulation that an application uses. */
 export interface ApplicationDependencies {
   readonly world: SimulatedWorld;
-  ledger(key: string, info: StreamInfo): StreamLedger;
+  model(key: string, info: StreamInfo): StreamModel;
   note(what: string): void;
   readonly onProblem: (problem: Error) => void;
 }
@@ -154,7 +154,7 @@ export class Application {
   revoke(end: PublicationEnd): void {
     const publisher = end.publisher;
     if (publisher?.publication instanceof ExclusivePublication) {
-      publisher.ledger.isRevoked = true;
+      publisher.model.isRevoked = true;
       this.#giveUpPublication(end);
       publisher.publication.revoke();
     }
@@ -233,8 +233,8 @@ export class Application {
     if (publication !== null) {
       const { sessionId, streamId, initialTermId, termBufferLength: termLength, maxPayloadLength } = publication;
       const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength };
-      const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), info);
-      end.publisher = new Publisher(publication, end.wish.isExclusive, ledger);
+      const model = this.#dependencies.model(streamKey(streamId, sessionId, initialTermId), info);
+      end.publisher = new Publisher(publication, end.wish.isExclusive, model);
       this.#dependencies.note(`${this.name}: open ${publication}`);
     }
   }
@@ -387,8 +387,8 @@ export class Application {
     const { sessionId, initialTermId, termBufferLength: termLength, mtuLength, correlationId } = image;
     const { streamId } = end.wish;
     const info = { sessionId, streamId, initialTermId, termLength, maxPayloadLength: mtuLength - HEADER_LENGTH };
-    const ledger = this.#dependencies.ledger(streamKey(streamId, sessionId, initialTermId), info);
-    end.subscriber.onAvailable(image, ledger);
+    const model = this.#dependencies.model(streamKey(streamId, sessionId, initialTermId), info);
+    end.subscriber.onAvailable(image, model);
     this.imageCount++;
     this.#dependencies.note(`${this.name}: image ${image}`);
     const answer = end.route.respond?.(end, correlationId);
@@ -409,7 +409,7 @@ export class Application {
       return; // its position counter may belong to another stream now
     }
     follower.onPolled();
-    if (image.isEndOfStream && !follower.mayLose && !follower.ledger.isRevoked) {
+    if (image.isEndOfStream && !follower.mayLose && !follower.model.isRevoked) {
       const missing = follower.missing();
       expectThat(missing === undefined, () => `end of stream before its end: ${image} ${JSON.stringify(missing)}`);
     }

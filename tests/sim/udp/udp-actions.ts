@@ -6,7 +6,7 @@ import { AtomicBuffer } from '@aeron/core';
 import type { DatagramInFlight, LinkModel } from '@aeron/core/testing';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
-import { alignedFrameLength } from '../model/stream-ledger.ts';
+import { alignedFrameLength } from '../model/stream-model.ts';
 import type { Publisher } from '../nodes/publisher.ts';
 import { POLL_WAYS } from '../nodes/subscriber.ts';
 import type { Application } from './application.ts';
@@ -79,7 +79,7 @@ function actionOn<T>(
 
 /** @returns whether it was accepted. */
 export function offer(simulation: UdpSimulation, publisher: Publisher, lengthMax = MESSAGE_LENGTH_MAX): boolean {
-  const { publication, ledger } = publisher;
+  const { publication, model } = publisher;
   const length = messageLength(simulation, Math.min(lengthMax, publication.maxMessageLength));
   const messageNumber = simulation.messageCount + 1;
   fillPattern(scratch.bytes, 0, length, messageNumber);
@@ -90,7 +90,7 @@ export function offer(simulation: UdpSimulation, publisher: Publisher, lengthMax
   }
   expectThat(position < positionLimit, () => `accepted beyond the limit: position=${position} limit=${positionLimit}`);
   simulation.messageCount = messageNumber;
-  ledger.append(result, length, messageNumber, 'committed');
+  model.append(result, length, messageNumber, 'committed');
   return true;
 }
 
@@ -148,14 +148,14 @@ const time: UdpAction = {
 };
 
 const claim = actionOn('claim', 6, openPublications, ({ end: { publisher } }, simulation) => {
-  const { publication, ledger } = publisher;
+  const { publication, model } = publisher;
   const length = messageLength(simulation, publication.maxPayloadLength);
   const bufferClaim = new BufferClaim();
   const result = publication.tryClaim(length, bufferClaim);
   if (result < 0) {
     return undefined;
   }
-  const entry = ledger.append(result, length, ++simulation.messageCount, 'claimed');
+  const entry = model.append(result, length, ++simulation.messageCount, 'claimed');
   publisher.claims.push({ claim: bufferClaim, entry, claimedNs: simulation.world.nowNs });
   return `length=${length} position=${result}`;
 });
@@ -173,7 +173,7 @@ export function finishClaims(simulation: UdpSimulation, beforeNs: number): void 
 }
 
 const padding = actionOn('append padding', 0.6, openPublications, ({ end: { publisher } }, simulation) => {
-  const { publication, ledger } = publisher;
+  const { publication, model } = publisher;
   if (!(publication instanceof ExclusivePublication)) {
     return undefined;
   }
@@ -182,7 +182,7 @@ const padding = actionOn('append padding', 0.6, openPublications, ({ end: { publ
   if (result < 0) {
     return undefined;
   }
-  ledger.appendVoid(result, alignedFrameLength(length));
+  model.appendVoid(result, alignedFrameLength(length));
   return `length=${length} position=${result}`;
 });
 

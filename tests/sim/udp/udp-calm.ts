@@ -123,9 +123,9 @@ function pairs({ applications }: UdpSimulation): { publication: PublicationEnd; 
 }
 
 function checkHeard(publication: PublicationEnd, { route, wish, subscriber }: SubscriptionEnd): void {
-  const ledger = open(publication).ledger;
-  const details = (): string => `route=${route.kind} stream=${ledger.key} by ${wish.channel}`;
-  const follower = [...(subscriber?.followers.values() ?? [])].find((each) => each.ledger === ledger);
+  const model = open(publication).model;
+  const details = (): string => `route=${route.kind} stream=${model.key} by ${wish.channel}`;
+  const follower = [...(subscriber?.followers.values() ?? [])].find((each) => each.model === model);
   expectThat(follower !== undefined, () => `no image: ${details()} ${publication.publisher?.publication}`);
   const missing = follower.missing();
   expectThat(missing === undefined, () => `never heard: ${JSON.stringify(missing)} ${details()} ${follower.image}`);

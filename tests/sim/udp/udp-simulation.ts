@@ -11,7 +11,7 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
-import { type StreamInfo, StreamLedger } from '../model/stream-ledger.ts';
+import { type StreamInfo, StreamModel } from '../model/stream-model.ts';
 import { DriverNode } from '../nodes/driver-node.ts';
 import type { RunSummary } from '../simulation.ts';
 import { Application } from './application.ts';
@@ -38,7 +38,7 @@ export class UdpSimulation {
   readonly drivers: readonly DriverNode[];
   readonly applications: readonly Application[];
   readonly routes: readonly Route[];
-  readonly ledgers = new Map<string, StreamLedger>();
+  readonly models = new Map<string, StreamModel>();
   /** Last of the things that happened. */
   readonly trace: string[] = [];
   messageCount = 0;
@@ -89,7 +89,7 @@ export class UdpSimulation {
       (driver) =>
         new Application(driver.options.hostName, driver, {
           world: this.world,
-          ledger: (key, info) => this.#ledger(key, info),
+          model: (key, info) => this.#model(key, info),
           note: (what) => this.note(what),
           onProblem,
         }),
@@ -194,10 +194,10 @@ export class UdpSimulation {
     }
   }
 
-  #ledger(key: string, info: StreamInfo): StreamLedger {
-    const ledger = this.ledgers.get(key) ?? new StreamLedger(key, info);
-    this.ledgers.set(key, ledger);
-    return ledger;
+  #model(key: string, info: StreamInfo): StreamModel {
+    const model = this.models.get(key) ?? new StreamModel(key, info);
+    this.models.set(key, model);
+    return model;
   }
 
   #addEnds(route: Route): void {

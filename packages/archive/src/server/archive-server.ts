@@ -12,7 +12,7 @@ import {
   ChannelUri,
   findEvents,
   hasTransportSecurity,
-  Ledger,
+  PeerQuotas,
   ServedDirectory,
 } from '@aeron/codecs/internal';
 import type { ErrorHandler } from '@aeron/core';
@@ -204,7 +204,7 @@ function newDependencies(
     events,
     nextSessionId: () => nextSessionId++,
     onError,
-    warn: peerWarner(new Ledger('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
+    warn: peerWarner(new PeerQuotas('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
   });
 }
 

@@ -2,12 +2,12 @@
 /** The counters of the limits that an archive, a consensus module or a service enforces, and its limit on warnings. */
 
 import {
-  type Ledger,
   LIMIT_COUNTER_TYPE_ID,
   type LimitOf,
   type LimitOwner,
   limitLabel,
   limitsOf,
+  type PeerQuotas,
 } from '@aeron/codecs/internal';
 import { type Clock, type ErrorHandler, NS_PER_MS } from '@aeron/core/internal';
 import type { Aeron } from '../api/aeron.ts';
@@ -31,9 +31,9 @@ export async function addLimitCounters<Owner extends LimitOwner>(
 /** Reports an error that a peer has caused. The error is only created if the peer has not caused too many. */
 export type PeerWarner = (identity: string, create: () => Error) => void;
 
-export function peerWarner(ledger: Ledger, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
+export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
   return (identity, create) => {
-    if (ledger.spend(identity, clock.nanoTime() / NS_PER_MS)) {
+    if (quotas.spend(identity, clock.nanoTime() / NS_PER_MS)) {
       onError(create());
     }
   };

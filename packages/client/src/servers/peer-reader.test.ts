@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import { ControlledAction } from '../subscription/handlers.ts';
 import type { Image } from '../subscription/image.ts';
 import { PeerReader } from './peer-reader.ts';
@@ -25,10 +25,10 @@ function image(identity: string, waitingCount: number) {
 }
 
 function pollerOf(images: readonly ReturnType<typeof image>[]) {
-  const ledger = new Ledger('INGRESS_ASSEMBLY', { increment: () => undefined });
+  const quotas = new PeerQuotas('INGRESS_ASSEMBLY', { increment: () => undefined });
   const reader = new PeerReader(
     () => ControlledAction.CONTINUE,
-    ledger,
+    quotas,
     () => undefined,
   );
   return { reader, poll: (nowNs?: number) => reader.poll({ images: images as unknown as Image[] }, LIMIT, nowNs) };

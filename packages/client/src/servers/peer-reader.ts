@@ -10,7 +10,7 @@ import {
   computeMaxMessageLength,
   DATA_HEADER_BEGIN_FLAG,
   isTrusted,
-  type Ledger,
+  type PeerQuotas,
   UNFRAGMENTED,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
@@ -57,7 +57,7 @@ export class PeerReader {
    * @param handler gets whole messages.
    * @param assembly limits the memory for incomplete messages.
    */
-  constructor(handler: ControlledFragmentHandler, assembly: Ledger, onError: ErrorHandler) {
+  constructor(handler: ControlledFragmentHandler, assembly: PeerQuotas, onError: ErrorHandler) {
     this.#assembler = new PeerAssembler(handler, assembly, onError);
   }
 
@@ -225,7 +225,7 @@ export class PeerReader {
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   readonly #onError: ErrorHandler;
   readonly #builders = new Map<Image, BufferBuilder>();
   /** By identity: the one image that may complete its message beyond the limit. */
@@ -234,11 +234,11 @@ class PeerAssembler {
   readonly #broken = new Set<Image>();
 
   /**
-   * @param ledger counts the capacity of the buffers.
+   * @param quotas counts the capacity of the buffers.
    */
-  constructor(delegate: ControlledFragmentHandler, ledger: Ledger, onError: ErrorHandler) {
+  constructor(delegate: ControlledFragmentHandler, quotas: PeerQuotas, onError: ErrorHandler) {
     this.#delegate = delegate;
-    this.#ledger = ledger;
+    this.#quotas = quotas;
     this.#onError = onError;
   }
 
@@ -260,7 +260,7 @@ class PeerAssembler {
 
   /** @cold */
   #free(image: Image): void {
-    this.#ledger.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
+    this.#quotas.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
     this.#builders.delete(image);
     if (this.#overdrawn.get(image.identity) === image) {
       this.#overdrawn.delete(image.identity);
@@ -288,10 +288,10 @@ class PeerAssembler {
     }
     const isComplete = !isFirst && continueMessage(builder, buffer, offset, length, header);
     if (builder.capacity !== capacity) {
-      this.#ledger.take(image.identity, builder.capacity - capacity);
+      this.#quotas.take(image.identity, builder.capacity - capacity);
     }
     const action = isComplete ? this.#deliver(builder, limit, header) : ControlledAction.CONTINUE;
-    if (builder.capacity !== capacity && this.#ledger.total > this.#ledger.all) {
+    if (builder.capacity !== capacity && this.#quotas.total > this.#quotas.all) {
       this.#makeRoom();
     }
     return action;
@@ -305,7 +305,7 @@ class PeerAssembler {
       builder.limit = limit;
     } else if (
       this.#overdrawn.get(image.identity) === image ||
-      this.#ledger.heldBy(image.identity) > this.#ledger.each / 2
+      this.#quotas.heldBy(image.identity) > this.#quotas.each / 2
     ) {
       this.#free(image);
     } else {
@@ -324,13 +324,13 @@ class PeerAssembler {
   /** @cold */
   #mayGrow(image: Image, length: number): boolean {
     const { identity } = image;
-    const ledger = this.#ledger;
+    const quotas = this.#quotas;
     const overdrawn = this.#overdrawn.get(identity);
-    if (overdrawn === image || ledger.heldBy(identity) + length <= ledger.each) {
+    if (overdrawn === image || quotas.heldBy(identity) + length <= quotas.each) {
       return true;
     }
     if (overdrawn === undefined) {
-      ledger.count();
+      quotas.count();
       this.#overdrawn.set(identity, image);
     }
     return overdrawn === undefined;
@@ -344,19 +344,19 @@ class PeerAssembler {
 
   /** Frees the buffers that hold no message, and then the longest ones of the peers that hold most. @cold */
   #makeRoom(): void {
-    const ledger = this.#ledger;
+    const quotas = this.#quotas;
     for (const [image, { limit, nextTermOffset }] of this.#builders) {
       if (limit === 0 && nextTermOffset < 0) {
         this.#free(image);
       }
     }
     let held = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
-    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > ledger.all) {
+    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > quotas.all) {
       const [image] = held.reduce((most, each) => {
-        const lead = ledger.heldBy(each[0].identity) - ledger.heldBy(most[0].identity);
+        const lead = quotas.heldBy(each[0].identity) - quotas.heldBy(most[0].identity);
         return (lead || each[1].capacity - most[1].capacity) > 0 ? each : most;
       });
-      this.#refuse(image, `the incomplete messages of all peers take too much memory: limit=${ledger.all}`);
+      this.#refuse(image, `the incomplete messages of all peers take too much memory: limit=${quotas.all}`);
       held = held.filter(([other]) => other !== image);
     }
   }
@@ -365,7 +365,7 @@ class PeerAssembler {
   #refuse(image: Image, problem: string): void {
     this.#free(image);
     this.#broken.add(image);
-    this.#ledger.count();
+    this.#quotas.count();
     image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);
   }
 }

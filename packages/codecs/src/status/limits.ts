@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md` is generated from the rows,
- * and each row has a counter of refusals. A `Ledger` enforces a row. See ADR 193.
+ * and each row has a counter of refusals. One `PeerQuotas` object enforces each row. See ADR 193.
  */
 
 /** The reference has no such counters. */
@@ -27,8 +27,8 @@ export interface LimitRow {
 /** A fixed number, or the property of a setting. `fallback` describes a default that is computed. */
 export type LimitValue = number | { readonly setting: string; readonly fallback?: string };
 
-/** See `shareOf`. */
-const SHARE = 'nine tenths of all, but all for 127.0.0.1 and ::1';
+/** See `quotaBoundsOf`. */
+const DEFAULT_QUOTA = 'nine tenths of all, but all for 127.0.0.1 and ::1';
 
 /**
  * Archive and cluster keep the `clientInfo` of a connect request. The clients of both implementations send at most
@@ -110,14 +110,14 @@ export const LIMITS = {
   RECORDINGS: {
     owner: 'archive',
     what: 'recordings',
-    each: { setting: 'aeron.archive.peer.max.recordings', fallback: SHARE },
+    each: { setting: 'aeron.archive.peer.max.recordings', fallback: DEFAULT_QUOTA },
     all: { setting: 'aeron.archive.max.concurrent.recordings' },
     doc: 'The request fails with `MAX_RECORDINGS`.',
   },
   REPLAYS: {
     owner: 'archive',
     what: 'replays',
-    each: { setting: 'aeron.archive.peer.max.replays', fallback: SHARE },
+    each: { setting: 'aeron.archive.peer.max.replays', fallback: DEFAULT_QUOTA },
     all: { setting: 'aeron.archive.max.concurrent.replays' },
     doc: 'The request fails with `MAX_REPLAYS`.',
   },

@@ -12,9 +12,9 @@ import {
   computeLogLength,
   ErrorCode,
   isTrusted,
-  Ledger,
-  type LedgerBounds,
   type LimitOf,
+  type PeerQuotaBounds,
+  PeerQuotas,
   streamWeight,
 } from '@aeron/codecs/internal';
 import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
@@ -53,12 +53,12 @@ export class PeerBudgets {
   /** What is booked for sparse logs. Other logs must leave it free. */
   sparseLength = 0;
   readonly pageLength: number;
-  readonly streams: Ledger;
-  readonly memory: Ledger;
-  readonly #terms: Ledger;
-  readonly #warnings: Ledger;
-  readonly #lookups: Ledger;
-  readonly #imagesBySubscription = new WeakMap<SubscriptionParams, Ledger>();
+  readonly streams: PeerQuotas;
+  readonly memory: PeerQuotas;
+  readonly #terms: PeerQuotas;
+  readonly #warnings: PeerQuotas;
+  readonly #lookups: PeerQuotas;
+  readonly #imagesBySubscription = new WeakMap<SubscriptionParams, PeerQuotas>();
   readonly #resources: Resources;
   readonly #clock: CachedClock;
   readonly #promisedLength: () => number;
@@ -69,17 +69,19 @@ export class PeerBudgets {
   /** @param promisedLength returns the bytes that local logs have given back and may need again. */
   constructor(resources: Resources, clock: CachedClock, promisedLength: () => number) {
     const { config, platform, limitCounters } = resources;
-    const ledger = (name: LimitOf<'driver'>, bounds?: LedgerBounds): Ledger =>
-      new Ledger(name, limitCounters(name), bounds);
-    const fraction = Math.floor(platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_FRACTION);
+    const quotasOf = (name: LimitOf<'driver'>, bounds?: PeerQuotaBounds): PeerQuotas =>
+      new PeerQuotas(name, limitCounters(name), bounds);
+    const fileSystemLength = Math.floor(
+      platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_FRACTION,
+    );
     const streamCount =
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
-    this.streams = ledger('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
-    this.memory = ledger('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, fraction) });
-    this.#terms = ledger('TERM_LENGTH', { each: config.peerMaxTermLength });
-    this.#warnings = ledger('DRIVER_WARNINGS');
-    this.#lookups = ledger('PENDING_LOOKUPS', { exemptsLoopback: true });
+    this.streams = quotasOf('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
+    this.memory = quotasOf('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, fileSystemLength) });
+    this.#terms = quotasOf('TERM_LENGTH', { each: config.peerMaxTermLength });
+    this.#warnings = quotasOf('DRIVER_WARNINGS');
+    this.#lookups = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });
     this.#resources = resources;
     this.#clock = clock;
     this.#promisedLength = promisedLength;
@@ -115,7 +117,7 @@ export class PeerBudgets {
   takePlace(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
     const places =
       this.#imagesBySubscription.get(subscription) ??
-      new Ledger('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
+      new PeerQuotas('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
         each: subscription.peerImages,
         exemptsLoopback: true,
       });

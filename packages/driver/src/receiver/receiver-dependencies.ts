@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services shared by the parts of the receiver. */
-import { type Ledger, SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
+import { type PeerQuotas, SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
 import {
   type AtomicBuffer,
   AtomicCounter,
@@ -27,7 +27,7 @@ export interface ReceiverDependencies {
   readonly ports: WildcardPortManager;
   readonly config: ReceiverConfig;
   readonly counters: ReceiverCounters;
-  readonly newStreams: Ledger;
+  readonly newStreams: PeerQuotas;
   readonly outbox: ConductorOutbox;
   readonly events: DriverEvents;
 }

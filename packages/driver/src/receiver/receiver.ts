@@ -6,7 +6,7 @@
  *     stages    a command, sockets that open, timers of endpoints ─▶ sockets
  *               ─▶ images: their subscribers and control frames
  */
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import {
   type Agent,
   CachedClock,
@@ -64,7 +64,7 @@ export class Receiver implements Agent {
       security: resources.security,
       config,
       counters,
-      newStreams: new Ledger('NEW_STREAMS', counters.newStreamsIgnored),
+      newStreams: new PeerQuotas('NEW_STREAMS', counters.newStreamsIgnored),
       events,
       ports: new WildcardPortManager(config.wildcardPortRange, false),
       outbox: new ConductorOutbox(resources.conductor, counters.conductorProxyFails, roleName, this.#job),

@@ -2,10 +2,10 @@
 /** The episodes with backups. The end of the run restores each point that they have made. */
 import { VAULT } from '../backup/backup-stage.ts';
 import { skewed } from '../swarm/faults.ts';
-import { VALUE_LENGTH } from './ledger.ts';
 import type { Operator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
 import type { Site } from './site.ts';
+import { VALUE_LENGTH } from './topics-model.ts';
 
 /** Retention purges all log that there was before. */
 const PURGING_LENGTH = 5 * UNIT_LENGTH;
@@ -72,12 +72,12 @@ export async function deleteByMistake(site: Site, operator: Operator): Promise<v
   await site.publish(name, 3 * VALUE_LENGTH);
   await site.cluster.awaitLeader();
   const logPosition = site.commitPosition ?? 0;
-  const ledger = site.ledger.at(logPosition);
+  const model = site.model.at(logPosition);
   await operator.deleteTopic(name);
   await site.publish('churn', site.cluster.random.pick([VALUE_LENGTH, UNIT_LENGTH, PURGING_LENGTH]));
   await operator.backUp();
   const last = operator.points.at(-1);
   if (last !== undefined && last.snapshotPosition <= logPosition) {
-    operator.points.splice(-1, 0, { ...last, logPosition, ledger, isEarly: true });
+    operator.points.splice(-1, 0, { ...last, logPosition, model, isEarly: true });
   }
 }

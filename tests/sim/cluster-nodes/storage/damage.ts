@@ -2,10 +2,10 @@
 /** The episodes that damage files. They find a message by its content, and know no format. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
 import { Vandal } from '../swarm/vandal.ts';
-import { contentOf, VALUE_LENGTH } from './ledger.ts';
 import type { Operator } from './operator.ts';
 import { UNIT_LENGTH } from './plan.ts';
 import type { Site } from './site.ts';
+import { contentOf, VALUE_LENGTH } from './topics-model.ts';
 
 type Harm = (node: SimulatedNode, path: string, offset: number) => void;
 
@@ -70,7 +70,7 @@ async function damageTopic(site: Site, operator: Operator, { nodes, harms, dista
   if (hasBackup) {
     await operator.backUp();
   }
-  const writes = [...(site.ledger.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
+  const writes = [...(site.model.topics.get(topic.name)?.values() ?? [])].filter(({ stored }) => stored);
   const [harm, index] = [random.pick(harms), random.nextBetween(5, 40)];
   const stopped = harm !== flip || random.chance(0.3) ? nodes : [];
   site.stop(stopped);

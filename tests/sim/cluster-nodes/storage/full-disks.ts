@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The episodes in which disks of different sizes fill up. */
 import type { SimulatedNode } from '@aeron/cluster/testing';
-import { VALUE_LENGTH } from './ledger.ts';
 import type { Operator } from './operator.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
 import { LIVENESS_LIMIT_MS, type Site, volumeOf } from './site.ts';
+import { VALUE_LENGTH } from './topics-model.ts';
 
 const LARGE_LENGTH = 100 * UNIT_LENGTH;
 /** Their events need more than the reserve. */

@@ -8,9 +8,9 @@ import { COMMANDS } from '@aeron/topics/tool/commands';
 import { toolSettings } from '@aeron/topics/tool/tool-settings';
 import { BACKUP, PROPERTIES, VAULT } from '../backup/backup-stage.ts';
 import { type Cluster, runTool, type ToolResult } from '../operator/machine.ts';
-import type { Ledger } from './ledger.ts';
 import { RESERVE_LENGTH, UNIT_LENGTH } from './plan.ts';
 import { LIVENESS_LIMIT_MS, type Site, volumeOf } from './site.ts';
+import type { TopicsModel } from './topics-model.ts';
 
 const CLUSTER_DIRECTORY = '/data/cluster';
 /** Another volume than that of the member, so the backup takes none of its room. */
@@ -27,7 +27,7 @@ export interface Point {
   readonly logPosition: number;
   /** Whether the restore stops before the end of the point's log. */
   readonly isEarly?: true;
-  readonly ledger: Ledger;
+  readonly model: TopicsModel;
   /** A disk on which the member ran well at that time. */
   readonly diskLength: number;
 }
@@ -41,10 +41,10 @@ export class Operator {
   }
 
   async deleteTopic(name: string): Promise<void> {
-    const { ledger } = this.#site;
+    const { model } = this.#site;
     await this.#topicsTool('delete', name);
-    ledger.topics.delete(name);
-    ledger.deletedTopics.add(name);
+    model.topics.delete(name);
+    model.deletedTopics.add(name);
   }
 
   /** Only a crash excuses a failure, and then the command is run again. */
@@ -75,7 +75,7 @@ export class Operator {
     if (logPosition >= 0) {
       const diskLength = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
       const [id, snapshotPosition] = [figureOf('point', line), figureOf('snapshotPosition', line)];
-      this.points.push({ id, snapshotPosition, logPosition, ledger: site.ledger.at(logPosition), diskLength });
+      this.points.push({ id, snapshotPosition, logPosition, model: site.model.at(logPosition), diskLength });
     }
     return result;
   }
@@ -96,7 +96,7 @@ export class Operator {
 
   /** Mends a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
   async mend(name: string): Promise<number> {
-    const { cluster, ledger } = this.#site;
+    const { cluster, model } = this.#site;
     const isDamaged = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
     if (!(await isDamaged())) {
       return 0;
@@ -106,7 +106,7 @@ export class Operator {
     }
     const losses = await this.#site.within('giving up messages', this.#acceptLoss(name));
     for (const { firstOffset, nextOffset } of losses) {
-      ledger.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
+      model.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
     }
     if (await isDamaged()) {
       throw new Error(`no way back to service: the topic is damaged after accept-loss: topic=${name}`);
@@ -134,7 +134,7 @@ export class Operator {
         throw new Error(`restore fails: ${text}`);
       }
     }
-    site.ledger = point.ledger.at(point.logPosition);
+    site.model = point.model.at(point.logPosition);
     site.start(nodes);
   }
 
@@ -166,7 +166,7 @@ export class Operator {
     const { isDone, text } = await this.#clusterTool(node.host.name, [CLUSTER_DIRECTORY, 'salvage']);
     if (isDone) {
       const keptPosition = figureOf('logPosition', /^kept: .*/m.exec(text)?.[0] ?? '');
-      site.ledger = text.includes('given up: nothing') ? site.ledger : site.ledger.at(keptPosition);
+      site.model = text.includes('given up: nothing') ? site.model : site.model.at(keptPosition);
       site.start();
     } else if (point !== undefined && text.includes('To go back to a backup')) {
       await this.restore(point, site.cluster.nodes);

@@ -8,7 +8,7 @@ import { CallError, type Definition, defineService, type ServiceClient, table } 
 import type { ServiceSimulation } from '@aeron/typed/testing';
 import * as v from 'valibot';
 import { Supervisor } from '../swarm/supervisor.ts';
-import { contentOf, Ledger, VALUE_LENGTH, type Write } from './ledger.ts';
+import { contentOf, TopicsModel, VALUE_LENGTH, type Write } from './topics-model.ts';
 
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 export const LIVENESS_LIMIT_MS = 60_000;
@@ -52,7 +52,7 @@ export class Site {
   readonly actions = new Map<string, number>();
   /** All that the members and the tools have printed. */
   readonly output: readonly string[];
-  ledger = new Ledger();
+  model = new TopicsModel();
   client!: Client;
   writeCount = 0;
   crashCount = 0;
@@ -107,7 +107,7 @@ export class Site {
 
   async create(name: string, maxBytes: '1m' | '4m' | null = null): Promise<Topic> {
     const topic = await this.within(`creating ${name}`, this.client.topic(name, { maxBytes }));
-    this.ledger.topics.set(name, new Map());
+    this.model.topics.set(name, new Map());
     return topic;
   }
 
@@ -153,7 +153,7 @@ export class Site {
   }
 
   async #write(topic: Topic): Promise<string | undefined> {
-    const writes = this.ledger.topics.get(topic.name) as Map<number, Write>;
+    const writes = this.model.topics.get(topic.name) as Map<number, Write>;
     const write: Write = { serial: ++this.writeCount, afterPosition: this.commitPosition ?? 0 };
     writes.set(write.serial, write);
     try {

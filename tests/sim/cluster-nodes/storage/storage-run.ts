@@ -22,10 +22,10 @@ import {
   fillByTimers,
   fillSmallMember,
 } from './full-disks.ts';
-import { VALUE_LENGTH } from './ledger.ts';
 import { Operator } from './operator.ts';
 import { chooseStoragePlan, type EpisodeName, type StoragePlan, UNIT_LENGTH } from './plan.ts';
 import { type Client, crash, LIVENESS_LIMIT_MS, Site, storageService } from './site.ts';
+import { VALUE_LENGTH } from './topics-model.ts';
 
 const EPISODES: Readonly<Record<EpisodeName, (site: Site, operator: Operator) => Promise<void>>> = {
   'fill-by-publishing': fillByPublishing,
@@ -161,7 +161,7 @@ async function runEpisode(site: Site, operator: Operator, name: EpisodeName, has
 
 async function requireService(site: Site): Promise<void> {
   await site.reconnect();
-  await site.within('reading all topics', site.ledger.compare(site.client));
+  await site.within('reading all topics', site.model.compare(site.client));
   await site.publish('orders', VALUE_LENGTH);
 }
 

@@ -19,9 +19,9 @@ import {
   type archiveEvents,
   ChannelUri,
   hasTransportSecurity,
-  Ledger,
   MAX_CLIENT_INFO_LENGTH,
   newerMessage,
+  PeerQuotas,
   uriParameter,
 } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
@@ -99,9 +99,9 @@ export class ControlSessions {
   #nextAnnouncementNs = 0;
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   /** Sessions that only carry a refusal. They take no place, or a client that tries again would lock itself out. */
-  readonly #refused: Ledger;
+  readonly #refused: PeerQuotas;
 
   /** @param subscriptions that clients send their requests to. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
@@ -110,10 +110,10 @@ export class ControlSessions {
     this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
     const { config, counters, onError } = archive.dependencies;
     const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
-    this.#ledger = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
+    this.#quotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
     const refusedBounds = { each: REFUSED_SESSIONS_MAX, all: config.allPeersMaxSessions };
-    this.#refused = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, refusedBounds);
-    const assembly = new Ledger('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
+    this.#refused = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, refusedBounds);
+    const assembly = new PeerQuotas('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
     this.#inputs = subscriptions.map((subscription) => ({
       subscription,
       reader: new PeerReader(
@@ -291,10 +291,10 @@ export class ControlSessions {
       return ControlledAction.CONTINUE;
     }
     const { identity } = image;
-    const refusalBy = (each: Ledger) => each.refusal(identity, each.heldBy(identity) + 1, each.total + 1);
-    const refusal = refusalBy(this.#ledger);
-    const ledger = refusal === undefined ? this.#ledger : this.#refused;
-    if (refusal !== undefined && refusalBy(ledger) !== undefined) {
+    const refusalBy = (each: PeerQuotas) => each.refusal(identity, each.heldBy(identity) + 1, each.total + 1);
+    const refusal = refusalBy(this.#quotas);
+    const quotas = refusal === undefined ? this.#quotas : this.#refused;
+    if (refusal !== undefined && refusalBy(quotas) !== undefined) {
       return ControlledAction.CONTINUE;
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
@@ -320,11 +320,11 @@ export class ControlSessions {
       (closed) => {
         this.#sessions.delete(closed.sessionId);
         this.#lastEnded.set(image, closed);
-        ledger.release(identity);
+        quotas.release(identity);
       },
     );
     this.#sessions.set(controlSessionId, session);
-    ledger.take(identity);
+    quotas.take(identity);
     dependencies.sessions.add(session);
     session.authentication.onConnectRequest(encodedCredentials);
     return ControlledAction.CONTINUE;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The operations of an archive for its clients, grouped by subject. `request-table.ts` calls them. */
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { Deletions } from '../recording/deletions.ts';
 import { Integrity } from '../recording/integrity.ts';
@@ -42,7 +42,7 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
     replayTokens: new ReplayTokens(
       platform,
       config.connectTimeoutNs,
-      new Ledger('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS),
+      new PeerQuotas('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS),
     ),
     replications: new Replications(dependencies, recordings),
     listings: new Listings(dependencies, recordings),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Holds the answers to `AwaitPositionRequest`, so that clients need not poll. See ADR 241. */
 import { CounterWatch } from '@aeron/client/internal';
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -44,7 +44,7 @@ export class PositionWaits {
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#places = new Places(new Ledger('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
+    this.#places = new Places(new PeerQuotas('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
   }
 
   /** Reports the position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
@@ -92,22 +92,22 @@ function reportOf(
 
 /** An answer that waits for a client takes as much memory as its wait did, so it keeps the place of that wait. */
 class Places {
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   /** The number of waits that were answered while their session had no room. */
   readonly #unsentCounts = new Map<ControlSession, number>();
 
-  constructor(ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(quotas: PeerQuotas) {
+    this.#quotas = quotas;
   }
 
   tryTake({ identity }: ControlRequest): boolean {
     for (const [session, count] of this.#unsentCounts) {
       if (session.isDone || !session.isBlocked) {
-        this.#ledger.release(session.info.image.identity, count);
+        this.#quotas.release(session.info.image.identity, count);
         this.#unsentCounts.delete(session);
       }
     }
-    return this.#ledger.tryTake(identity) === undefined;
+    return this.#quotas.tryTake(identity) === undefined;
   }
 
   /** Call it after the answer. */
@@ -115,7 +115,7 @@ class Places {
     if (session.isBlocked) {
       this.#unsentCounts.set(session, (this.#unsentCounts.get(session) ?? 0) + 1);
     } else {
-      this.#ledger.release(identity);
+      this.#quotas.release(identity);
     }
   }
 }

@@ -2,7 +2,7 @@
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
 
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import { ChannelUri, type Identity, Ledger, shareOf } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity, PeerQuotas, quotaBoundsOf } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
@@ -40,17 +40,17 @@ export class Recordings {
   storageSpace: StorageSpace | undefined;
   readonly #dependencies: ConductorDependencies;
   readonly #owners = new WeakMap<RecordingSubscription, Identity>();
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   readonly #deletions: Deletions;
   /** The subscriptions, in the order of their requests. */
   readonly #subscriptions = new Set<RecordingSubscription>();
 
   constructor(dependencies: ConductorDependencies, deletions: Deletions) {
     const { config, counters } = dependencies;
-    this.#ledger = new Ledger(
+    this.#quotas = new PeerQuotas(
       'RECORDINGS',
       counters.limits.RECORDINGS,
-      shareOf(config.maxConcurrentRecordings, config.peerMaxRecordings),
+      quotaBoundsOf(config.maxConcurrentRecordings, config.peerMaxRecordings),
     );
     this.#dependencies = dependencies;
     this.#deletions = deletions;
@@ -227,10 +227,10 @@ export class Recordings {
       subscriptions.reduce((sum, each) => sum + (each.awaitsFirstImage ? 1 : each.recordings.size), 0);
     const all = [...this.#subscriptions];
     if (countOf(all) >= maxConcurrentRecordings) {
-      this.#ledger.count();
+      this.#quotas.count();
       throw new ArchiveError('MAX_RECORDINGS', `max concurrent recordings ${reached} ${maxConcurrentRecordings}`);
     }
-    const refusal = this.#ledger.refusal(
+    const refusal = this.#quotas.refusal(
       identity,
       countOf(all.filter((each) => this.#owners.get(each) === identity)) + 1,
     );

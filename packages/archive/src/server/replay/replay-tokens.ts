@@ -5,7 +5,7 @@
  * request with the session.
  */
 
-import type { Ledger } from '@aeron/codecs/internal';
+import type { PeerQuotas } from '@aeron/codecs/internal';
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ControlSession } from '../control/control-session.ts';
@@ -33,11 +33,11 @@ interface IssuedToken {
 export class ReplayTokens {
   readonly #platform: Pick<Platform, 'clock' | 'host'>;
   readonly #lifetimeNs: number;
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   readonly #issued = new Map<bigint, IssuedToken>();
 
-  constructor(platform: Pick<Platform, 'clock' | 'host'>, lifetimeNs: number, ledger: Ledger) {
-    this.#ledger = ledger;
+  constructor(platform: Pick<Platform, 'clock' | 'host'>, lifetimeNs: number, quotas: PeerQuotas) {
+    this.#quotas = quotas;
     this.#platform = platform;
     this.#lifetimeNs = lifetimeNs;
   }
@@ -46,7 +46,7 @@ export class ReplayTokens {
   issue(session: ControlSession, recordingId: number | bigint): bigint {
     const nowNs = this.#platform.clock.nanoTime();
     const { identity } = session.info.image;
-    if (!this.#ledger.spend(identity, nowNs / NS_PER_MS)) {
+    if (!this.#quotas.spend(identity, nowNs / NS_PER_MS)) {
       throw new ArchiveError('GENERIC', `too many replay tokens in one second: identity=${identity}: ask again later`);
     }
     for (const [token, { deadlineNs }] of this.#issued) {

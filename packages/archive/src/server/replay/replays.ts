@@ -7,8 +7,8 @@ import {
   computeTermIdFromPosition,
   computeTermOffsetFromPosition,
   type Identity,
-  Ledger,
-  shareOf,
+  PeerQuotas,
+  quotaBoundsOf,
   uriParameter,
 } from '@aeron/codecs/internal';
 import { type CounterReference, counterReference, readCounter, toError } from '@aeron/core/internal';
@@ -51,15 +51,15 @@ export class Replays {
   readonly #integrity: Integrity;
   readonly #sessions = new Set<ActiveReplay>();
   readonly #owners = new WeakMap<ActiveReplay, Identity>();
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   #nextReplayId = 1;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings, integrity: Integrity) {
     const { config, counters } = dependencies;
-    this.#ledger = new Ledger(
+    this.#quotas = new PeerQuotas(
       'REPLAYS',
       counters.limits.REPLAYS,
-      shareOf(config.maxConcurrentReplays, config.peerMaxReplays),
+      quotaBoundsOf(config.maxConcurrentReplays, config.peerMaxReplays),
     );
     this.#integrity = integrity;
     this.#dependencies = dependencies;
@@ -154,11 +154,11 @@ export class Replays {
   #checkLimit(identity: Identity): void {
     const { maxConcurrentReplays } = this.#dependencies.config;
     if (this.activeCount >= maxConcurrentReplays) {
-      this.#ledger.count();
+      this.#quotas.count();
       throw new ArchiveError('MAX_REPLAYS', `max concurrent replays reached ${maxConcurrentReplays}`);
     }
     const own = [...this.#sessions].filter((session) => !session.isDone && this.#owners.get(session) === identity);
-    const refusal = this.#ledger.refusal(identity, own.length + 1);
+    const refusal = this.#quotas.refusal(identity, own.length + 1);
     if (refusal !== undefined) {
       throw new ArchiveError('MAX_REPLAYS', refusal);
     }

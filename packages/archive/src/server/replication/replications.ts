@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Recordings of other archives that are being copied into this one. */
 
-import { Ledger, NULL_VALUE } from '@aeron/codecs/internal';
+import { NULL_VALUE, PeerQuotas } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -15,13 +15,13 @@ export class Replications {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   /** Each replication that copies something also counts as a recording. */
-  readonly #ledger: Ledger;
+  readonly #quotas: PeerQuotas;
   readonly #active = new Map<number | bigint, ReplicationSession>();
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#ledger = new Ledger('REPLICATIONS', dependencies.counters.limits.REPLICATIONS);
+    this.#quotas = new PeerQuotas('REPLICATIONS', dependencies.counters.limits.REPLICATIONS);
   }
 
   /**
@@ -33,12 +33,12 @@ export class Replications {
   start(request: ControlRequest, requested: RequestedReplication): number {
     const { catalog, config, nextSessionId, sessions } = this.#dependencies;
     const { identity } = request;
-    const ledger = this.#ledger;
-    if (ledger.total >= ledger.all) {
-      ledger.count();
-      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${ledger.all}`);
+    const quotas = this.#quotas;
+    if (quotas.total >= quotas.all) {
+      quotas.count();
+      throw new ArchiveError('MAX_RECORDINGS', `max concurrent replications reached: ${quotas.all}`);
     }
-    const refusal = ledger.refusal(identity, ledger.heldBy(identity) + 1);
+    const refusal = quotas.refusal(identity, quotas.heldBy(identity) + 1);
     if (refusal !== undefined) {
       throw new ArchiveError('MAX_RECORDINGS', refusal);
     }
@@ -55,12 +55,12 @@ export class Replications {
     const { replicationId } = plan;
     const onClosed = (): void => {
       if (this.#active.delete(replicationId)) {
-        ledger.release(identity);
+        quotas.release(identity);
       }
     };
     const session = new ReplicationSession(this.#dependencies, this.#recordings, request, { plan, onClosed });
     this.#active.set(replicationId, session);
-    ledger.take(identity);
+    quotas.take(identity);
     sessions.add(session);
     return replicationId;
   }

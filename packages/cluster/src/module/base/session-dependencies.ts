@@ -3,7 +3,7 @@
 
 import type { PeerWarner } from '@aeron/client/internal';
 import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
-import { type LedgerBounds, shareOf } from '@aeron/codecs/internal';
+import { type PeerQuotaBounds, quotaBoundsOf } from '@aeron/codecs/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -75,6 +75,9 @@ export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['conf
 }
 
 /** The sessions of one peer. Each costs the leader time, so only a setting for the peer raises them above a hundred. */
-export function sessionShare({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): LedgerBounds {
-  return shareOf(Math.min(maxConcurrentSessions, MIN_PLANNED_SESSIONS), peerMaxSessions);
+export function sessionQuotaBounds({
+  peerMaxSessions,
+  maxConcurrentSessions,
+}: SessionDependencies['config']): PeerQuotaBounds {
+  return quotaBoundsOf(Math.min(maxConcurrentSessions, MIN_PLANNED_SESSIONS), peerMaxSessions);
 }

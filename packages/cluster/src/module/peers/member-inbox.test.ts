@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
 import { foundersOf } from '../../consensus/addresses.ts';
@@ -67,7 +67,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
       roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: foundersOf(members) }),
       onError: ({ message }) => errors.push(message),
     },
-    new Ledger('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
+    new PeerQuotas('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
   );
   const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
   inbox.poll({

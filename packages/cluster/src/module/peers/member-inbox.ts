@@ -13,7 +13,7 @@ import {
   type MemberResponseFields,
   type NewLeadershipTermFlyweight,
 } from '@aeron/codecs/cluster';
-import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity, type PeerQuotas } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -164,7 +164,7 @@ export class MemberInbox {
   #wallMs: number | undefined;
   #hasHistory = false;
 
-  constructor(subscription: Subscription, dependencies: GateDependencies, assembly: Ledger) {
+  constructor(subscription: Subscription, dependencies: GateDependencies, assembly: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);

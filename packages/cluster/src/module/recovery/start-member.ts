@@ -10,7 +10,7 @@
 import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
-import { ChannelUri, Ledger, NULL_VALUE } from '@aeron/codecs/internal';
+import { ChannelUri, NULL_VALUE, PeerQuotas } from '@aeron/codecs/internal';
 import {
   AeronError,
   assert,
@@ -109,7 +109,7 @@ export function* startMember(
   }
   const links = new MemberLinks(dependencies);
   const disk = { ...dependencies, archive };
-  const assembly = new Ledger('CONSENSUS_ASSEMBLY', counters.limits.CONSENSUS_ASSEMBLY);
+  const assembly = new PeerQuotas('CONSENSUS_ASSEMBLY', counters.limits.CONSENSUS_ASSEMBLY);
   const peers = {
     inbox: new MemberInbox(consensusSubscription, disk, assembly),
     links,

@@ -2,7 +2,7 @@
 /** Builds the parts that serve clients, and opens and closes them together: ingress, authentication, open sessions. */
 
 import { peerWarner } from '@aeron/client/internal';
-import { Ledger } from '@aeron/codecs/internal';
+import { PeerQuotas } from '@aeron/codecs/internal';
 import { type Job, NS_PER_MS } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
@@ -36,7 +36,7 @@ export class ClientSide {
   /** @param trySnapshot see `ClientRequests`. */
   constructor(shared: SessionDependencies, given: ClientTargets, trySnapshot: () => boolean) {
     const { queries, changes, ingressJob, ...links } = given;
-    const warnings = new Ledger('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
+    const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));

@@ -12,10 +12,10 @@ import {
   ChannelUri,
   formatVersion,
   type Identity,
-  Ledger,
   MAX_CLIENT_INFO_LENGTH,
   MAX_URI_LENGTH,
   majorVersion,
+  PeerQuotas,
   streamWeight,
   uriParameter,
 } from '@aeron/codecs/internal';
@@ -29,7 +29,7 @@ import {
   ownHistoryId,
   peerAllowance,
   sessionEvent,
-  sessionShare,
+  sessionQuotaBounds,
 } from '../base/session-dependencies.ts';
 import { ResponseStream } from './response-stream.ts';
 
@@ -49,16 +49,16 @@ export class ConnectingClients {
   readonly #dependencies: HostDependencies;
   /** Takes a client whose session is open. */
   readonly #onOpened: (client: ConnectingClient) => void;
-  readonly #sessions: Ledger;
-  readonly #requests: Ledger;
+  readonly #sessions: PeerQuotas;
+  readonly #requests: PeerQuotas;
   #clients: ConnectingClient[] = [];
 
   constructor(dependencies: HostDependencies, onOpened: (client: ConnectingClient) => void) {
     this.#dependencies = dependencies;
     this.#onOpened = onOpened;
     const { config, counters } = dependencies;
-    this.#sessions = new Ledger('SESSIONS', counters.limits.SESSIONS, sessionShare(config));
-    this.#requests = new Ledger('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
+    this.#sessions = new PeerQuotas('SESSIONS', counters.limits.SESSIONS, sessionQuotaBounds(config));
+    this.#requests = new PeerQuotas('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
       each: peerAllowance(config),
       exemptsLoopback: config.peerMaxSessions === undefined,
     });

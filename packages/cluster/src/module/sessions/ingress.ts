@@ -16,7 +16,7 @@ import {
   type MemberRequestFields,
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
-import { ChannelUri, keyRoleOf, Ledger } from '@aeron/codecs/internal';
+import { ChannelUri, keyRoleOf, PeerQuotas } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -76,7 +76,7 @@ export class Ingress {
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
-        new Ledger('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each, all }),
+        new PeerQuotas('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each, all }),
         onError,
       );
       const unavailableImageHandler = (image: Image): void => this.#requests.onIngressLost(image.correlationId);

@@ -7,7 +7,7 @@ import type { Aead } from '../platform.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
 /** Finds a nonce that is used twice with one key. The counter of a key must rise. */
-export class NonceLedger {
+export class UsedNonces {
   usedCount = 0;
   /** Also counted, because an agent catches what is thrown. */
   reusedCount = 0;
@@ -25,9 +25,9 @@ export class NonceLedger {
 
 export class SimulatedCryptography extends NodeCryptography {
   readonly #random: SeededRandom;
-  readonly #nonces: NonceLedger;
+  readonly #nonces: UsedNonces;
 
-  constructor(random: SeededRandom, nonces: NonceLedger) {
+  constructor(random: SeededRandom, nonces: UsedNonces) {
     super();
     this.#random = random;
     this.#nonces = nonces;

@@ -23,7 +23,7 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
 import type { SeededRandom } from './seeded-random.ts';
-import { type NonceLedger, SimulatedCryptography } from './simulated-cryptography.ts';
+import { SimulatedCryptography, type UsedNonces } from './simulated-cryptography.ts';
 import { SimulatedFiles } from './simulated-files.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
@@ -37,7 +37,7 @@ export interface SharedDependencies {
   readonly events: EventQueue;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
-  readonly nonces: NonceLedger;
+  readonly nonces: UsedNonces;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
   /** Undefined in a world whose agents have a fixed order. */
   readonly newLag: (() => Lag) | undefined;

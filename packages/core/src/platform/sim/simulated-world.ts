@@ -15,7 +15,7 @@ import { EventQueue } from './event-queue.ts';
 import type { MemoryPool } from './memory.ts';
 import { SimulatedNetwork } from './network.ts';
 import { SeededRandom } from './seeded-random.ts';
-import { NonceLedger } from './simulated-cryptography.ts';
+import { UsedNonces } from './simulated-cryptography.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { SimulatedNameService } from './simulated-names.ts';
 import { type SharedDependencies, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
@@ -56,7 +56,7 @@ export class SimulatedWorld {
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
-  readonly nonces = new NonceLedger();
+  readonly nonces = new UsedNonces();
   readonly #events = new EventQueue();
   readonly #shared: SharedDependencies;
   readonly #portRandom: SeededRandom;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each identity holds of something that has a row in `LIMITS`. Ask before the cost arises. See ADR 193. */
+/**
+ * The quota of each peer for something that has a row in `LIMITS`. Ask before the cost arises. See ADR 193.
+ * docs/reference/LIMITS.md compares the three kinds of quotas.
+ */
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
 /** Members and local clients can do worse than spend memory, so nothing is gained by limiting them. */
@@ -9,7 +12,7 @@ const DEFAULT_FRACTION = 0.9;
 const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 
 /** The values of a row's settings. A fixed number comes from the row itself. */
-export interface LedgerBounds {
+export interface PeerQuotaBounds {
   readonly each?: number | undefined;
   readonly all?: number | undefined;
   /** Whether `each` leaves out the clients on the loopback interface. */
@@ -20,7 +23,7 @@ export interface LedgerBounds {
  * The bounds for places of which there is a fixed number. By default one identity leaves a tenth to the others. The
  * clients on the loopback interface may take all, because they have one address.
  */
-export function shareOf(placeCount: number, each: number | undefined): LedgerBounds {
+export function quotaBoundsOf(placeCount: number, each: number | undefined): PeerQuotaBounds {
   return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_FRACTION), exemptsLoopback: true } : { each };
 }
 
@@ -36,7 +39,7 @@ export function isTrusted(identity: string): boolean {
   return TRUSTED.test(identity);
 }
 
-export class Ledger {
+export class PeerQuotas {
   readonly each: number;
   readonly all: number;
   readonly #row: LimitRow;
@@ -47,7 +50,7 @@ export class Ledger {
   #periodEndMs = Number.NEGATIVE_INFINITY;
 
   /** @param counter counts the refusals. */
-  constructor(name: LimitName, counter: { increment(): unknown }, bounds: LedgerBounds = {}) {
+  constructor(name: LimitName, counter: { increment(): unknown }, bounds: PeerQuotaBounds = {}) {
     const row: LimitRow = LIMITS[name];
     this.each = bounds.each ?? fixed(row.each);
     this.all = bounds.all ?? fixed(row.all);

@@ -19,14 +19,14 @@ export function contentOf(serial: number): Buffer {
   return Buffer.alloc(VALUE_LENGTH, `${serial} `);
 }
 
-export class Ledger {
+export class TopicsModel {
   /** The writes of each topic, by their serial numbers. */
   readonly topics = new Map<string, Map<number, Write>>();
   readonly deletedTopics = new Set<string>();
 
   /** The state at a position. No topic may have been created or deleted since. */
-  at(position: number): Ledger {
-    const copy = new Ledger();
+  at(position: number): TopicsModel {
+    const copy = new TopicsModel();
     for (const [name, writes] of this.topics) {
       const kept = [...writes.values()]
         .filter(({ afterPosition }) => afterPosition < position)

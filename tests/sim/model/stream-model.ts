@@ -14,7 +14,7 @@ const FRAME_ALIGNMENT = 32;
  */
 export type EntryState = 'claimed' | 'orphaned' | 'void' | 'committed';
 
-export interface LedgerEntry {
+export interface ModelEntry {
   /** Stream positions, including headers and alignment. */
   readonly start: number;
   readonly end: number;
@@ -32,10 +32,10 @@ export interface StreamInfo {
   readonly maxPayloadLength: number;
 }
 
-export class StreamLedger {
+export class StreamModel {
   readonly key: string;
   readonly info: StreamInfo;
-  readonly entries: LedgerEntry[] = [];
+  readonly entries: ModelEntry[] = [];
   /** Number of open publishers, without those of clients that are timing out. */
   openPublishers = 0;
   isRevoked = false;
@@ -61,7 +61,7 @@ export class StreamLedger {
   }
 
   /** Records a message that an offer or claim has appended. */
-  append(end: number, length: number, messageNumber: number, state: EntryState): LedgerEntry {
+  append(end: number, length: number, messageNumber: number, state: EntryState): ModelEntry {
     const start = end - this.framedLength(length);
     this.#moveTo(start, end);
     const entry = { start, end, length, messageNumber, state };
