@@ -18,6 +18,21 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\b(wiring|surroundings)\b/, 'dependencies'],
   [/\bfacts\b/, 'info, or details'],
   [/\b(callback|raw|plain) services?\b/, 'clustered service'],
+  [
+    /\b(holdings of|with holdings|topics\.holdings|consumer shares|new shares\b|pool (names|row))\b/,
+    'quota, resource or usage',
+  ],
+  [/\b((stream|nonce) ledger|ledger bounds)\b/, 'quotas, or model. Only the sample service is a ledger'],
+  [/\b(log quota|quota end)\b/, 'reservation, or reserved position'],
+  [/\b(suspects|(is|as) suspect|suspect (count|file))\b/, 'possible poison message, or unverified file'],
+  [/\boutline[sd]?\b(?!:| offset)/, 'message index, or schema hash'],
+  [/\b(leader('s)? notes?|note (queue|subject))\b/, 'leader entry'],
+  [/\b(worker|waits for|has|have) news\b/, 'answer, or long poll'],
+  [/\b(screen(ed|ing)|junk)\b/, 'validation, rejected, or invalid request'],
+  [/\b(feed (options|step)|feeder|topic\.feed)\b/, 'sink. Only `aeron.readFeed` and its kin have feeds'],
+  [/\bis stage\b/, 'stream processor'],
+  [/\baccess lists?\b/, 'ACL'],
+  [/\bcaller (ids?|forgotten)\b/, 'client id'],
 ];
 
 /** A type that picks parts of the `Platform` ends in `Platform`. */
