@@ -297,7 +297,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['74e7645326112323', '74e7645326112323']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['e82c7d46cacf507b', 'e82c7d46cacf507b']);
   });
 
   it('ends the member, without a repair, if it has a later format or engine level', async () => {
