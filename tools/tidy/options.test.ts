@@ -7,7 +7,7 @@ import { readPackages } from '../bootstrap/packages.cjs';
 
 const ROOT = join(__dirname, '..', '..');
 /** Only these folders are followed. All else of a package would read almost any name. */
-const TOOL_CODE = /[\\/](bin|tools?|points)[\\/]|health-settings|retention-plan|aeron-view\.ts/;
+const TOOL_CODE = /[\\/](bin|tools?|points)[\\/]|[\\/]tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
 /** What holds the values of options. */
 const HOLDER = /settings|options|given|call\b|resolve|config|rules|limits/i;
 /** The names under which a program passes a setting on to its commands. */
@@ -34,11 +34,24 @@ function sourceOf(path: string): ts.SourceFile {
   return source;
 }
 
+/** @returns the file from which this statement imports the name, or exports it again. */
+function originOf(statement: ts.Statement, name: string): string | undefined {
+  if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) {
+    return undefined;
+  }
+  const bindings = ts.isImportDeclaration(statement) ? statement.importClause?.namedBindings : statement.exportClause;
+  const hasName = bindings && 'elements' in bindings && bindings.elements.some((each) => each.name.text === name);
+  const specifier = hasName ? statement.moduleSpecifier?.getText().slice(1, -1) : undefined;
+  if (specifier === '@aeron/cluster/tool') {
+    return join(ROOT, 'packages', 'cluster', 'src', 'tool.ts');
+  }
+  return specifier && join(dirname(statement.getSourceFile().fileName), specifier);
+}
+
 function declarationOf(source: ts.SourceFile, name: string): ts.Node | undefined {
   for (const statement of source.statements) {
-    const bindings = ts.isImportDeclaration(statement) ? statement.importClause?.namedBindings : undefined;
-    if (bindings && ts.isNamedImports(bindings) && bindings.elements.some((each) => each.name.text === name)) {
-      const path = join(dirname(source.fileName), bindings.parent.parent.moduleSpecifier.getText().slice(1, -1));
+    const path = originOf(statement, name);
+    if (path !== undefined) {
       return TOOL_CODE.test(path) && existsSync(path) ? declarationOf(sourceOf(path), name) : undefined;
     }
     const declared = ts.isVariableStatement(statement) ? [...statement.declarationList.declarations] : [statement];

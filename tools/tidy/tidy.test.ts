@@ -72,7 +72,7 @@ describe('tidy', () => {
     ['a.ts', 'const wiring = {};', 'dependencies'],
     ['a.ts', 'interface LogContext {}', 'Dependencies'],
     ['a.ts', 'type Services = Pick<A, B>;', 'Dependencies'],
-    ['a.ts', 'interface SinkPlatform {}', 'Dependencies'],
+    ['a.ts', 'interface SinkPorts {}', 'Dependencies'],
   ])('names the standard word for a retired one: %s %s', (name, body, standard) => {
     expect(tidy([parseSource(`packages/core/src/${name}`, LICENCE + body)])).toMatchObject([
       { rule: 'words', message: expect.stringContaining(standard) },

@@ -15,4 +15,11 @@ export { scratchDirectoryOf } from './tools/own-archive.ts';
 export { clusterToolProgram, readToolArguments } from './tools/program.ts';
 export { ReplayedFiles } from './tools/replayed-files.ts';
 export { type HistoryStart, StoredHistory, toPositionOf } from './tools/stored-history.ts';
-export { type ClusterToolCall, clusterToolSettings, fail, fieldsText, serviceModuleOf } from './tools/tool-call.ts';
+export {
+  type ClusterToolCall,
+  clusterToolSettings,
+  fail,
+  fieldsText,
+  serviceModuleOf,
+  TOOL_OPTIONS,
+} from './tools/tool-call.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The command line of aeron-typed. Its commands are in commands.ts. */
-import { clusterToolProgram, readToolArguments } from '@aeron/cluster/tool';
+import { clusterToolProgram, readToolArguments, TOOL_OPTIONS } from '@aeron/cluster/tool';
 import type { Program } from '@aeron/core/program';
 import { parentOutput, runInChild } from '../launcher/separate-output.ts';
 import { COMMANDS } from './commands.ts';
@@ -16,7 +16,7 @@ export const typedToolProgram: Program<typeof typedToolSettings> = {
   description: 'Inspects and controls the members of a typed service. It has all commands of cluster-tool too',
   commands: COMMANDS,
   settings: typedToolSettings,
-  options: { ...clusterToolProgram.options, fromPosition: '--from <position>' },
+  options: { ...TOOL_OPTIONS, fromPosition: '--from <position>' },
   examples: [
     'aeron-typed /data/cluster inspect ./service.mjs calls --json',
     'aeron-typed /backups/votes compare ./next.mjs ./service.mjs',
