@@ -65,7 +65,7 @@ it('shows why consumers wait, for each cluster, and leads with the one that is s
   );
   await viewer.press(/^Show: The consumer journal/);
   const cardOf = (title: string, { cluster }: TopicClient) =>
-    page.getByRole('region', { name: `${title}Cluster 0 (${cluster.historyId})`, exact: true });
+    page.getByRole('region', { name: `${title}Cluster 0 (${cluster.incarnationId})`, exact: true });
   const card = cardOf('Topics of ', shop);
   await viewer.sees(/hooks journal stuck no instance runs.* hooks sender \w+ 1 message waiting for a retry 1 /, card);
   await viewer.sees(/Published to hooks [1-9][\d.]*\/s Done journal 0\/s sender [1-9][\d.]*\/s/, card);

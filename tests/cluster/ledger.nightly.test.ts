@@ -106,7 +106,7 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   };
   const firstId = /^id: (.*)$/m.exec(await firstEvents('?last=100'))?.[1];
   expect(await firstEvents('', { 'last-event-id': firstId })).toMatch(/^data: {"offset":1,/);
-  expect(await firstEvents('', { 'last-event-id': '1-0' })).toMatch(/^event: gap\ndata: .*HISTORY_CHANGED/);
+  expect(await firstEvents('', { 'last-event-id': '1-0' })).toMatch(/^event: gap\ndata: .*INCARNATION_CHANGED/);
   const firstJournal = start('samples/dist/ledger-journal.js', join(folder, 'journal'), `${peers[0]}`);
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);

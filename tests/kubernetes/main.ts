@@ -194,6 +194,6 @@ async function run(directory: string): Promise<void> {
   assert.equal(linesWith('has an empty volume').length, 1);
 
   assert.equal(linesWith('founds the cluster').length, 1);
-  assert.equal(new Set(linesWith('historyId=').map((line) => line.split('=').at(-1))).size, 1);
+  assert.equal(new Set(linesWith('incarnationId=').map((line) => line.split('=').at(-1))).size, 1);
   assert.deepEqual(kubelet.incidents, []);
 }

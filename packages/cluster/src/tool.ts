@@ -14,7 +14,7 @@ export { queryMembers } from './tools/members.ts';
 export { scratchDirectoryOf } from './tools/own-archive.ts';
 export { clusterToolProgram, readToolArguments } from './tools/program.ts';
 export { ReplayedFiles } from './tools/replayed-files.ts';
-export { type HistoryStart, StoredHistory, toPositionOf } from './tools/stored-history.ts';
+export { type ReplayStart, StoredLog, toPositionOf } from './tools/stored-log.ts';
 export {
   type ClusterToolCall,
   clusterToolSettings,

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For other packages of this project. Not a stable API. */
 
-export { createClient, historyIdOf, type ServiceCalls, type StandbyCalls, setLimit } from './client/service-client.ts';
+export {
+  createClient,
+  incarnationIdOf,
+  type ServiceCalls,
+  type StandbyCalls,
+  setLimit,
+} from './client/service-client.ts';
 export {
   diskLimitsOf,
   heapProblem,

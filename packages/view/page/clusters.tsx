@@ -16,7 +16,9 @@ const PHASE_TONES: Readonly<Record<Phase, string>> = {
 
 const keyOf = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
-/** Also those that have gone. A new member has no history id for a moment, which must not leave a cluster behind. */
+/**
+ * Also those that have gone. A new member has no incarnation id for a moment, which must not leave a cluster behind.
+ */
 export function clusterKeysOf({ clusters, timeline }: Scene): string[] {
   const present = clusters.map(({ key }) => key);
   const all = [...new Set([...present, ...timeline.map(keyOf)])];

@@ -12,7 +12,7 @@ export function toJson(value: unknown): string {
 
 /**
  * The file itself says where to go on. So it gets each event once, whenever this process is killed.
- * If the ledger was restored to an earlier time, it fails with HISTORY_CHANGED. Begin a new file then.
+ * If the ledger was restored to an earlier time, it fails with INCARNATION_CHANGED. Begin a new file then.
  */
 export async function keepJournal(ledger: Ledger, path: string): Promise<void> {
   const content = await readFile(path, { flag: 'a+' });

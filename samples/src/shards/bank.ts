@@ -88,7 +88,7 @@ export type Shard = ClientOf<ReturnType<typeof defineShard>>;
  * Carries the payments of one shard to another, until the signal fires. It has no state, so it may be killed at any
  * time, and several may run at once. It waits through failovers.
  *
- * @throws CallError HISTORY_CHANGED if the source has lost payments that were delivered; GAP if the target has.
+ * @throws CallError INCARNATION_CHANGED if the source has lost payments that were delivered; GAP if the target has.
  */
 export async function relay(shards: readonly Shard[], source: number, target: number, signal?: AbortSignal) {
   const [sender, receiver] = [shards[source], shards[target]] as [Shard, Shard];

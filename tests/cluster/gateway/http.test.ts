@@ -198,7 +198,7 @@ it.each<[string, number, string, HttpOptions]>([
   ['/calls/aeron.grants', 403, 'FORBIDDEN', { json: {} }],
   ['/topics/trips/messages', 403, 'FORBIDDEN', { token: eve.token, headers: { accept: 'text/event-stream' } }],
   ['/topics/trips/messages?owner=eve', 403, 'FORBIDDEN', { json: 1 }],
-  ['/topics/trips/messages?from=1-0', 409, 'HISTORY_CHANGED', {}],
+  ['/topics/trips/messages?from=1-0', 409, 'INCARNATION_CHANGED', {}],
   ['/topics/trips/messages?form=now', 400, 'INVALID_INPUT', {}],
   ['/topics/trips/messages', 415, 'INVALID_INPUT', { body: 'a', headers: { 'content-type': 'text/plain' } }],
   [

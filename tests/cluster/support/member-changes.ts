@@ -82,7 +82,7 @@ export class MemberChanges implements AsyncDisposable {
     await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
     await Promise.all(nodes.runningIds.map((memberId) => nodes.kill(memberId)));
     expect(await this.#runTool(newest, 'force-new-cluster')).toContain('may be lost');
-    const changed = once(this.#client.cluster, 'historyChanged');
+    const changed = once(this.#client.cluster, 'incarnationChanged');
     this.#serve(newest);
     await changed; // the tool needs a member that has started
     this.#isOver = false;

@@ -87,7 +87,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
     const third = await archive.resumeRecording(recordingId);
     await third.publication.offerAsync('other');
     await archive.awaitRecorded(recordingId, await third.publication.offerAsync('four'));
-    await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'HISTORY_CHANGED' });
+    await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'INCARNATION_CHANGED' });
   });
 
   it('says that the stream to record has no publisher, and records nothing then', async () => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors with which a member refuses to start or to serve, their causes, and what they offer. See ADR 264. */
 import { ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
-import { NO_HISTORY } from '@aeron/cluster/consensus/plan-rejoin';
+import { NO_INCARNATION } from '@aeron/cluster/consensus/plan-rejoin';
 import { REFUSALS } from '@aeron/cluster/consensus/refusals';
 import { MemberFiles } from '@aeron/cluster/files/member-files';
 import { Machine } from '../cluster-nodes/operator/machine.ts';
@@ -77,7 +77,7 @@ const REFUSAL_CAUSES: Record<keyof typeof REFUSALS, Cause> = {
     sizes: [3],
     provoke(site, machine) {
       machine.peers = site.addresses.slice(0, 2);
-      return editRecords(site, site.members, { historyId: NO_HISTORY }); // as in a cluster with Java members
+      return editRecords(site, site.members, { incarnationId: NO_INCARNATION }); // as in a cluster with Java members
     },
   },
   OWN_CLUSTER: {
@@ -230,12 +230,12 @@ const OTHER_TROUBLES = {
     sizes: [3],
     provoke: (site) => site.restart(site.members, (each) => damage(each, /member-state/)),
   },
-  OTHER_HISTORY: {
+  OTHER_INCARNATION: {
     says: 'it belongs to another cluster',
     steps: ['OWN_DIRECTORIES'],
     sizes: [3],
     async provoke(site, machine) {
-      await editRecords(site, [machine], { historyId: 7 });
+      await editRecords(site, [machine], { incarnationId: 7 });
       await site.cluster.until(() => `${machine.node.errors}`.includes('another cluster'));
     },
   },

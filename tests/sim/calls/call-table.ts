@@ -14,7 +14,8 @@ import { type CallScene, IPC } from './call-scene.ts';
  * - `fair`: a loop of the call lets timers and I/O run, whether the call succeeds or fails.
  * - `ends`: when the driver has gone, the call fails and says so.
  * - `delivers`: the call ends only when the receivers have what was offered.
- * - `resumes`: after the history has changed, the call skips nothing in silence. history.slow.test.ts exercises it.
+ * - `resumes`: after a recording was rewritten, the call skips nothing in silence. rewritten-recording.slow.test.ts
+ * exercises it.
  */
 export type Kind = 'fair' | 'ends' | 'delivers' | 'resumes';
 

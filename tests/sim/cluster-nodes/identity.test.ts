@@ -39,7 +39,7 @@ it('refuses the volume of an earlier cluster, and that of another member, and na
     await cluster.awaitLeader();
     await expectCount(cluster, 1);
     const [node] = cluster.nodes as [Node];
-    oldId = node.service.cluster?.historyId;
+    oldId = node.service.cluster?.incarnationId;
     await node.stop();
     volume = copyOf(node);
   });
@@ -47,7 +47,7 @@ it('refuses the volume of an earlier cluster, and that of another member, and na
     const client = await cluster.connect();
     await count(client);
     await expectCount(cluster, await count(client));
-    const ids = new Set(cluster.nodes.map(({ service }) => service.cluster?.historyId));
+    const ids = new Set(cluster.nodes.map(({ service }) => service.cluster?.incarnationId));
     expect([...ids]).toEqual([expect.stringMatching(/^[\da-f]{12}$/)]);
     const [node, second, third] = cluster.nodes as [Node, Node, Node];
     cluster.nodes.map((each) => each.kill());
@@ -55,8 +55,8 @@ it('refuses the volume of an earlier cluster, and that of another member, and na
     cluster.nodes.map((each) => each.start());
     await cluster.until(() => [second, third].every(({ isReady, service }) => isReady && service.count === 2));
     expect(node.isReady).toBe(false);
-    expect(hasReported(second, `foundHistoryId=${oldId} ownHistoryId=${[...ids]}`)).toBe(true);
-    expect(hasReported(node, `foundHistoryId=${[...ids]} ownHistoryId=${oldId}`)).toBe(true);
+    expect(hasReported(second, `foundIncarnationId=${oldId} ownIncarnationId=${[...ids]}`)).toBe(true);
+    expect(hasReported(node, `foundIncarnationId=${[...ids]} ownIncarnationId=${oldId}`)).toBe(true);
 
     await node.stop();
     mount(node, copyOf(second));

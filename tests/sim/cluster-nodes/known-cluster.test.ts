@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients keep the members and the history that they have learnt. */
+/** Clients keep the members and the incarnation that they have learnt. */
 import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/typed';
@@ -42,7 +42,7 @@ it.each(['leader', 'follower'])(
     }),
 );
 
-it('clients stay with their history while one of its members answers, and say when they change', () =>
+it('clients stay with their incarnation while one of its members answers, and say when they change', () =>
   simulateService({ service, stepMs: 20 }, async ({ cluster, connect }) => {
     const forked = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
     const [first, second] = cluster.nodes.filter((node) => node !== forked) as [SimulatedNode, SimulatedNode];
@@ -51,8 +51,8 @@ it('clients stay with their history while one of its members answers, and say wh
     const listening = await connect({ ...only(forked), errorHandler });
     const silent = await connect({ errorHandler });
     const heard: Error[] = [];
-    listening.cluster.on('historyChanged', (error) => heard.push(error));
-    const { historyId } = listening.cluster;
+    listening.cluster.on('incarnationChanged', (error) => heard.push(error));
+    const { incarnationId } = listening.cluster;
     await listening.add('old');
     await cluster.settle();
     await fork(cluster, forked);
@@ -69,7 +69,7 @@ it('clients stay with their history while one of its members answers, and say wh
     await expect(refused.add('no room', { timeoutMs: 40_000 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       outcome: 'not-applied',
-      message: expect.stringContaining('members of another history answer'),
+      message: expect.stringContaining('members of another incarnation answer'),
     });
     for (const node of [first, second]) {
       node.losePower();
@@ -77,19 +77,19 @@ it('clients stay with their history while one of its members answers, and say wh
       node.start();
     }
     await Promise.all([listening.add('after the fork'), silent.add('also after the fork')]);
-    expect([(await silent.ids()).sort(), silent.cluster.historyId, heard, handled]).toEqual([
+    expect([(await silent.ids()).sort(), silent.cluster.incarnationId, heard, handled]).toEqual([
       ['after the fork', 'also after the fork', 'old'],
-      historyId,
+      incarnationId,
       [],
       [],
     ]);
 
     [first, second].map((node) => node.kill());
     await expect(listening.add('meant for the old one', { timeoutMs: 120_000 })).rejects.toMatchObject({
-      code: 'HISTORY_CHANGED',
+      code: 'INCARNATION_CHANGED',
     });
-    await cluster.until(() => silent.cluster.historyId !== historyId);
-    const change = expect.objectContaining({ code: 'CLUSTER_HISTORY_CHANGED' });
+    await cluster.until(() => silent.cluster.incarnationId !== incarnationId);
+    const change = expect.objectContaining({ code: 'CLUSTER_INCARNATION_CHANGED' });
     expect([heard, handled]).toEqual([[change], [change]]);
     await listening.add('new');
     expect(await silent.ids()).toEqual(['old', 'new']);

@@ -58,7 +58,7 @@ it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluste
     const later = await connect();
     expect([await later.add(), await later.add()]).toEqual([3, 4]);
     expect((await later.events.read({ from: kept }).next()).value).toMatchObject({ data: 3 });
-    await expect(later.events.read({ from: lost }).next()).rejects.toMatchObject({ code: 'HISTORY_CHANGED' });
+    await expect(later.events.read({ from: lost }).next()).rejects.toMatchObject({ code: 'INCARNATION_CHANGED' });
 
     const [old] = others as [SimulatedNode];
     const { leadershipTermId } = survivor;

@@ -8,9 +8,9 @@ import { COMMANDS } from '@aeron/archive/tools/archive-tool';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { FORMATS, type Format, REPLICATED_FORMATS, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
-import { shop, useEverything } from './history.ts';
 import { filesOf } from './recording.ts';
 import { connect, runService, tool } from './stage.ts';
+import { shop, useEverything } from './workload.ts';
 
 const HOST = 'node0';
 const BACKUP = '/data/backup';

@@ -13,8 +13,8 @@ import { FORMATS, MAX_STAMPS_LENGTH } from '@aeron/core/internal';
 import type { TypedServiceOptions } from '@aeron/typed/service/typed-service';
 import type { ServiceState } from '@aeron/typed/state/service-state';
 import { ADVICE } from './constants.ts';
-import { loseMessage, shop, shopV1, useEverything, viewOf } from './history.ts';
 import { connect, runService, tool } from './stage.ts';
+import { loseMessage, shop, shopV1, useEverything, viewOf } from './workload.ts';
 
 const HOST = 'node0';
 const BACKUP = '/data/backup';

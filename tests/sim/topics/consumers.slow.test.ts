@@ -84,7 +84,7 @@ describe('a single consumer', () => {
         /pass consume the option checkpoint/,
       );
       await expect(texts(refunds.consume('books', { checkpoint: () => checkpoint }))).rejects.toMatchObject({
-        code: 'HISTORY_CHANGED',
+        code: 'INCARNATION_CHANGED',
       });
       const loop = follow(() => orders.consumeBatches('books'));
       await cluster.until(() => loop.items.length === 1);

@@ -151,14 +151,14 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     // A checkpoint names its topic, and the life of that topic.
     const other = await client.topic('other');
     await Promise.all(['a', 'b'].map((text) => other.publish(text)));
-    await expect(texts(other.read({ from }))).rejects.toMatchObject({ code: 'HISTORY_CHANGED' });
+    await expect(texts(other.read({ from }))).rejects.toMatchObject({ code: 'INCARNATION_CHANGED' });
     const waiting = follow(() => topic.read({ from: 'now' }));
     await cluster.advance(500);
     await topic.delete();
     expect(await waiting.ended).toMatchObject({ code: 'UNKNOWN_TOPIC' });
     await expect(topic.publish('f')).rejects.toMatchObject({ code: 'UNKNOWN_TOPIC', outcome: 'not-applied' });
     await (await client.topic('t')).publish('a');
-    await expect(texts(topic.read({ from }))).rejects.toMatchObject({ code: 'HISTORY_CHANGED' });
+    await expect(texts(topic.read({ from }))).rejects.toMatchObject({ code: 'INCARNATION_CHANGED' });
   }));
 
 it('ends a live loop whose last message a restore has taken, although its oldest read fits the backup', () =>
@@ -179,7 +179,7 @@ it('ends a live loop whose last message a restore has taken, although its oldest
       const restored = await (await connect()).topic('t');
       await Promise.all([restored.publish('other'), restored.publish('later')]);
       const third = cluster.until(() => loop.items.length > 2).catch(() => undefined);
-      expect(await Promise.race([loop.ended, third])).toMatchObject({ code: 'HISTORY_CHANGED' });
+      expect(await Promise.race([loop.ended, third])).toMatchObject({ code: 'INCARNATION_CHANGED' });
     },
     { nodes: 1, stepMs: 16 },
   ));

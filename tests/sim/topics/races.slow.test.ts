@@ -26,7 +26,7 @@ it('a live read does not skip in silence after a restore', () =>
       await Promise.all(range(5, 1).map((n) => other.publish(`new${n}`)));
       await cluster.until(() => end !== 'runs');
       expect({ end, seen: loop.items.map(({ value }) => `${value}`).join() }).toEqual({
-        end: 'HISTORY_CHANGED',
+        end: 'INCARNATION_CHANGED',
         seen: 'old0,lost1,lost2,lost3',
       });
     },
@@ -41,10 +41,10 @@ it('the first publish after a restore survives a crash, although the backup does
       await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
       const late = await connect();
       const topic = await late.topic('t');
-      const { historyId } = late.cluster;
+      const { incarnationId } = late.cluster;
       cluster.permitLoss();
       await stage.restoreAll();
-      await cluster.until(() => late.cluster.isConnected && late.cluster.historyId !== historyId);
+      await cluster.until(() => late.cluster.isConnected && late.cluster.incarnationId !== incarnationId);
       const published = topic.publish('once', { timeoutMs: 60_000 });
       cluster.nodes[0]?.kill();
       await cluster.advance(100);

@@ -19,11 +19,11 @@ it('runs commands in the order of their calls, while their client registers anew
   simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
     const stage = new BackupStage(cluster as never);
     const client = await connect({ errorHandler: () => undefined });
-    const { historyId } = client.cluster;
+    const { incarnationId } = client.cluster;
     await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
     cluster.permitLoss();
     await stage.restoreAll();
-    await cluster.until(() => client.cluster.isConnected && client.cluster.historyId !== historyId);
+    await cluster.until(() => client.cluster.isConnected && client.cluster.incarnationId !== incarnationId);
     const calls: Promise<number>[] = [];
     while (calls.length < 20) {
       calls.push(client.add());

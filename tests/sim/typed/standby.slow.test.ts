@@ -146,7 +146,7 @@ it('takes no idle leader without a quorum for a proof of its age', () =>
     }
   }));
 
-it('has the checkpoints of the leader, waits for one that is ahead, and refuses one of another history', () =>
+it('has the checkpoints of the leader, waits for one that is ahead, and refuses one of another incarnation', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const waiting = take(reader.events.read(), 2);
     await client.add();
@@ -161,11 +161,11 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     const refusals = ['1-0', '3-0', '99-0'].map((from) =>
       take(reader.events.read({ from }), 1).catch(({ code }) => code),
     );
-    expect(await refusals[0]).toBe('HISTORY_CHANGED');
+    expect(await refusals[0]).toBe('INCARNATION_CHANGED');
     await client.add();
     await cluster.advance(8000);
     cluster.heal();
-    expect([dataOf(await ahead), await Promise.all(refusals)]).toEqual([[4], Array(3).fill('HISTORY_CHANGED')]);
+    expect([dataOf(await ahead), await Promise.all(refusals)]).toEqual([[4], Array(3).fill('INCARNATION_CHANGED')]);
 
     // The standby never hears that a loop has ended. Such reads must not push out one that still waits.
     const next = take(reader.events.read({ from: 'now' }), 1);

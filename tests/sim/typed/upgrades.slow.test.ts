@@ -218,7 +218,7 @@ describe('changed code under an unchanged version', () => {
     );
   });
 
-  it('is refused for a helper as soon as it would rewrite history', async () => {
+  it('is refused for a helper as soon as it would change past results', async () => {
     await simulateService(
       { service: bankV1, nodes: 1, allowsNodeFailures: true, checksDeterminism: false },
       async ({ cluster, connect, deploy }) => {

@@ -246,7 +246,7 @@ class TopicCheck {
       const isStart = code === 'DISK_FULL' && /^aeron\.(join|acquire):/.test(text);
       if (
         !isStart &&
-        !(code === 'MESSAGES_GONE' ? mayBeGone : isRestored && (code === 'HISTORY_CHANGED' || isBeyond))
+        !(code === 'MESSAGES_GONE' ? mayBeGone : isRestored && (code === 'INCARNATION_CHANGED' || isBeyond))
       ) {
         this.#report('false error', `a loop has ended: consumer=${consumer} code=${code} timeMs=${at.timeMs}: ${text}`);
       }
@@ -285,7 +285,7 @@ class TopicCheck {
         const kind = next.offset > before.offset ? 'gap' : 'doubled';
         this.#report(kind, `${who} has not got the next message: ${details}`);
       } else if (!this.#isIn(this.#placeOf(before), this.#eraAt(next.timeMs))) {
-        this.#report('gap', `${who} has gone on in another history without an error: ${details}`);
+        this.#report('gap', `${who} has gone on in another incarnation without an error: ${details}`);
       }
     }
   }

@@ -349,7 +349,7 @@ export class Program {
     }
     const { code, message: text } = error as CallError;
     scene.history.errors.push({ topic, consumer: consumer?.name, code, text, at: scene.now() });
-    const isRefused = code === 'HISTORY_CHANGED' && text.includes('delete your checkpoint');
+    const isRefused = code === 'INCARNATION_CHANGED' && text.includes('delete your checkpoint');
     if (consumer !== undefined && (code === 'MESSAGES_GONE' || isRefused)) {
       const store = scene.stores.get(consumer);
       const reset = { began: scene.now() };

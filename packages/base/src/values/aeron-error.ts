@@ -61,7 +61,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
     doc: 'A client has lost the cluster. The message has the cause. It is reported once for each outage.',
   },
   CLUSTER_REACHABLE: { category: 'WARN', doc: 'The outage that CLUSTER_UNREACHABLE has reported is over.' },
-  CLUSTER_HISTORY_CHANGED: {
+  CLUSTER_INCARNATION_CHANGED: {
     category: 'ERROR',
     doc: 'The client has changed to a cluster that was restored or founded anew. That cluster may lack what the old one has confirmed.',
   },

@@ -37,19 +37,23 @@ export interface RequestLimits {
   /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
   readonly itemLength: number;
   /**
-   * Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost.
+   * Whether the request may go on to a cluster with another incarnation, because its answer tells the caller what is
+   * lost.
    */
-  readonly outlivesHistory?: boolean;
+  readonly outlivesIncarnation?: boolean;
   /**
    * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
    */
   readonly isLongPoll?: boolean;
 }
 
-export function historyChangedError(historyId: string | undefined, lastHistoryId: string): AeronError {
-  const problem = 'the cluster has another history, because it was restored or founded anew';
-  const details = `historyId=${historyId} lastHistoryId=${lastHistoryId}`;
-  return new AeronError('CLUSTER_HISTORY_CHANGED', `${problem}: ${details}. It may lack what it has confirmed before`);
+export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
+  const problem = 'the cluster has another incarnation, because it was restored or founded anew';
+  const details = `incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
+  return new AeronError(
+    'CLUSTER_INCARNATION_CHANGED',
+    `${problem}: ${details}. It may lack what it has confirmed before`,
+  );
 }
 
 interface PendingRequestsDependencies<Outgoing, Incoming> {
@@ -213,9 +217,9 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     this.repeat();
   }
 
-  /** The callers have made their requests with the old history in mind. */
-  onHistoryChanged(error: Error): void {
-    for (const request of this.#calls.all().filter(({ outlivesHistory }) => !outlivesHistory)) {
+  /** The callers have made their requests with the old incarnation in mind. */
+  onIncarnationChanged(error: Error): void {
+    for (const request of this.#calls.all().filter(({ outlivesIncarnation }) => !outlivesIncarnation)) {
       this.#calls.fail(request, error);
     }
   }
@@ -355,7 +359,7 @@ class PendingRequest implements PendingCall {
   readonly match: RequestKey | ((message: never) => boolean);
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
-  readonly outlivesHistory: boolean;
+  readonly outlivesIncarnation: boolean;
   readonly isLongPoll: boolean;
   readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
@@ -384,7 +388,7 @@ class PendingRequest implements PendingCall {
     this.itemLength = limits.itemLength;
     this.isRepeatable = limits.isRepeatable;
     this.isQuery = limits.isQuery;
-    this.outlivesHistory = limits.outlivesHistory ?? false;
+    this.outlivesIncarnation = limits.outlivesIncarnation ?? false;
     this.isLongPoll = limits.isLongPoll ?? false;
     this.onSent = limits.onSent;
     this.timeoutMs = limits.timeoutMs;

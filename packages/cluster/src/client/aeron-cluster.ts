@@ -35,7 +35,7 @@ import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
-import { withoutHistoryId } from '../state/session-owner.ts';
+import { withoutIncarnationId } from '../state/session-owner.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import {
   type ClusterClientConfig,
@@ -490,7 +490,7 @@ export class AeronCluster {
       this.config.channels.endpoints === undefined ? undefined : endpoint,
       { clusterSessionId: this.clusterSessionId, correlationId: this.#correlationId },
     );
-    this.#listener.onNewLeader?.({ ...leader, ingressEndpoints: withoutHistoryId(leader.ingressEndpoints) });
+    this.#listener.onNewLeader?.({ ...leader, ingressEndpoints: withoutIncarnationId(leader.ingressEndpoints) });
   }
 
   #awaitNewLeader(): void {

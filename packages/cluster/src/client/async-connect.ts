@@ -31,7 +31,7 @@ import { offerChallengeResponse, offerConnectRequest } from './session-request.t
 const FRAGMENT_LIMIT = 10;
 /** After this time without an answer, the next member is asked. One that starts an election drops requests silently. */
 const RESPONSE_TIMEOUT_NS = 3e9;
-/** A member of another history may be the only one that answers, for a long time. */
+/** A member of another incarnation may be the only one that answers, for a long time. */
 const STRANGER_PAUSE_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -174,7 +174,7 @@ export class AsyncConnect {
     let answer: Answer | undefined;
     for (;;) {
       paths.update();
-      const namedHistory = this.#known.requiredHistoryId !== undefined;
+      const namedIncarnation = this.#known.requiredIncarnationId !== undefined;
       answer = answer?.challenge
         ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
         : yield* this.#requestSession(responseChannel, answers);
@@ -185,13 +185,14 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A standby of another history sends its reader on only because of the history.
-        if (!mayFollow || (namedHistory && known.isForeign(event.detail))) {
+        // A standby of another incarnation sends its reader on only because of the incarnation.
+        if (!mayFollow || (namedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
           continue;
         }
-      } else if (namedHistory) {
-        known.onOwnMemberHeard(member.ingress.endpoint); // a member of another history would have sent the client on
+      } else if (namedIncarnation) {
+        // A member of another incarnation would have sent the client on.
+        known.onOwnMemberHeard(member.ingress.endpoint);
       }
       // A leader of the reference knows no readers, and opens an ordinary session.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
@@ -241,8 +242,8 @@ export class AsyncConnect {
     }
     // By the same id, a member recognises a request that it is still working on.
     const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
-    const historyId = this.#known.requiredHistoryId;
-    const request = { correlationId, responseChannel, replaced: this.#replaced, historyId };
+    const incarnationId = this.#known.requiredIncarnationId;
+    const request = { correlationId, responseChannel, replaced: this.#replaced, incarnationId };
     answers.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
     return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, answers);

@@ -83,7 +83,7 @@ export class ClientPoller {
       onNewLeader: () => this.#onNewLeader(),
       onAdminResponse: (response) => this.adminRequests.onResponse(response),
       onConnected: (cause) => this.#onConnected(cause),
-      onHistoryChanged: (error) => this.#onHistoryChanged(error),
+      onIncarnationChanged: (error) => this.#onIncarnationChanged(error),
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
         this.status.onSessionLost(reason);
@@ -313,11 +313,11 @@ export class ClientPoller {
     this.#hadSession = true;
   }
 
-  #onHistoryChanged(error: AeronError): void {
+  #onIncarnationChanged(error: AeronError): void {
     this.#offers.close(error);
-    this.requests.onHistoryChanged(error);
+    this.requests.onIncarnationChanged(error);
     this.adminRequests.failAll(error);
-    if (!this.#events.emit('historyChanged', error)) {
+    if (!this.#events.emit('incarnationChanged', error)) {
       this.#config.errorHandler(error);
     }
   }

@@ -105,8 +105,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * The id that the cluster got when it was founded or last restored. It is undefined for a cluster with Java members.
    */
-  get historyId(): string | undefined {
-    return this.#poller.link.known.historyId;
+  get incarnationId(): string | undefined {
+    return this.#poller.link.known.incarnationId;
   }
 
   /** Whether the leader takes messages. */
@@ -167,8 +167,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Each message is
    * tried against the functions of all pending requests, oldest first. So keys are faster, unless the answers come
    * in order.
-   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED, CLOSED; the signal's reason. Then it is
-   * unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
+   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. Then it
+   * is unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
    * `keyOf`.
    */
   request(

@@ -6,7 +6,7 @@
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { AeronError } from '@aeron/core';
-import { historyChangedError } from '@aeron/core/internal';
+import { incarnationChangedError } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
@@ -51,7 +51,7 @@ export interface ClusterClientEvents {
    * The new session is with a cluster that was restored or founded anew, so confirmed messages may be missing. All
    * waiting calls fail with this error. Without a listener, the error handler gets it.
    */
-  historyChanged: [error: Error];
+  incarnationChanged: [error: Error];
   /** An attempt to open another session has failed, or is overdue. The client keeps trying. */
   connectError: [error: Error];
 }
@@ -61,8 +61,8 @@ export interface ClusterLinkListener extends EgressListener {
   onConnected(cause: SessionLossCause | undefined): void;
   /** An attempt to connect has failed, or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
-  /** The new session is with another history. Nothing has been sent to it yet. */
-  onHistoryChanged(error: AeronError): void;
+  /** The new session is with another incarnation. Nothing has been sent to it yet. */
+  onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
   /** Asks for a turn to connect again. If the link has to wait for it, the listener then causes a poll. */
   takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
@@ -82,7 +82,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
-  #lastHistoryId: string | undefined;
+  #lastIncarnationId: string | undefined;
   /** Set if the cause was known when the last session ended. */
   #knownCause: SessionLossCause | undefined;
   #lastSentNs = 0;
@@ -250,11 +250,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#openedNs = nowNs;
     this.#lastSentNs = nowNs;
     this.#session = new AeronCluster(this.aeron, this.#config, this.#listener, opened);
-    const lastHistoryId = this.#lastHistoryId;
-    const { historyId } = this.known;
-    this.#lastHistoryId = historyId;
-    if (lastHistoryId !== undefined && historyId !== lastHistoryId) {
-      this.#listener.onHistoryChanged(historyChangedError(historyId, lastHistoryId));
+    const lastIncarnationId = this.#lastIncarnationId;
+    const { incarnationId } = this.known;
+    this.#lastIncarnationId = incarnationId;
+    if (lastIncarnationId !== undefined && incarnationId !== lastIncarnationId) {
+      this.#listener.onIncarnationChanged(incarnationChangedError(incarnationId, lastIncarnationId));
     }
     this.#listener.onConnected(cause);
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a client has learnt about its cluster: the members, and the history. It outlives the client's sessions, and owns
- * the decision to change to another history. See ADR 227.
+ * What a client has learnt about its cluster: the members, and the incarnation. It outlives the client's sessions, and
+ * owns the decision to change to another incarnation. See ADR 227.
  */
-import { historyIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
+import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
@@ -14,13 +14,15 @@ const INGRESS_PORT_OFFSET = 2;
 
 export class KnownCluster {
   /** That of the last session. Undefined before the first one, and for a cluster with Java members. */
-  historyId: string | undefined;
-  /** The longest message that the log takes, with its session header. It is the same for the whole history. */
+  incarnationId: string | undefined;
+  /** The longest message that the log takes, with its session header. It is the same for the whole incarnation. */
   maxMessageLength: number | undefined;
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster has named last. */
   #learnt: readonly string[] = [];
-  /** The history of each member that has answered with another one since the last session, by its ingress endpoint. */
+  /**
+   * The incarnation of each member that has answered with another one since the last session, by its ingress endpoint.
+   */
   readonly #strangers = new Map<string | undefined, string>();
   /** Since when only such members have answered. */
   #strangersOnlySinceNs = Number.POSITIVE_INFINITY;
@@ -66,27 +68,32 @@ export class KnownCluster {
     return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
-  /** The history that the next session must have. Undefined once the client has given up on its own. */
-  get requiredHistoryId(): string | undefined {
+  /** The incarnation that the next session must have. Undefined once the client has given up on its own. */
+  get requiredIncarnationId(): string | undefined {
     const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
     const isGone =
       endpoints.every((endpoint) => this.#strangers.has(endpoint)) ||
       this.#config.platform.clock.nanoTime() - this.#strangersOnlySinceNs >= SILENCE_BEFORE_CHANGE_NS;
-    return isGone ? undefined : this.historyId;
+    return isGone ? undefined : this.incarnationId;
   }
 
-  /** The end of an error text that names the members of another history. Empty if there are none. */
+  /** The end of an error text that names the members of another incarnation. Empty if there are none. */
   get strangersText(): string {
-    const strangers = Array.from(this.#strangers, ([endpoint = 'ingress', historyId]) => `${endpoint}(${historyId})`);
-    const rule = 'The client changes to it only when no member of its own history answers any more';
+    const strangers = Array.from(
+      this.#strangers,
+      ([endpoint = 'ingress', incarnationId]) => `${endpoint}(${incarnationId})`,
+    );
+    const rule = 'The client changes to it only when no member of its own incarnation answers any more';
     return strangers.length === 0
       ? ''
-      : `; members of another history answer: ownHistoryId=${this.historyId} others=${strangers}. ${rule}`;
+      : `; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${strangers}. ${rule}`;
   }
 
-  /** Whether this text of a member names another history than that of the last session. */
+  /** Whether this text of a member names another incarnation than that of the last session. */
   isForeign(introduction: string): boolean {
-    return this.historyId !== undefined && (historyIdOf(introduction) ?? this.historyId) !== this.historyId;
+    return (
+      this.incarnationId !== undefined && (incarnationIdOf(introduction) ?? this.incarnationId) !== this.incarnationId
+    );
   }
 
   /** A member has sent the client on. @returns whether the client may follow it. */
@@ -96,9 +103,9 @@ export class KnownCluster {
       this.learnMembers(introduction);
       return true;
     }
-    this.#strangers.set(endpoint, historyIdOf(introduction) as string);
+    this.#strangers.set(endpoint, incarnationIdOf(introduction) as string);
     this.#strangersOnlySinceNs = Math.min(this.#strangersOnlySinceNs, this.#config.platform.clock.nanoTime());
-    return this.requiredHistoryId === undefined;
+    return this.requiredIncarnationId === undefined;
   }
 
   /** Any answer counts, also a refusal. */
@@ -109,7 +116,7 @@ export class KnownCluster {
 
   /** A leader has opened a session. @param endpoint at which the client has reached it. */
   onOpened(introduction: string, endpoint = ''): void {
-    this.historyId = historyIdOf(introduction) ?? this.historyId;
+    this.incarnationId = incarnationIdOf(introduction) ?? this.incarnationId;
     this.maxMessageLength = maxMessageLengthOf(introduction);
     this.#strangers.clear();
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;

@@ -4,7 +4,7 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import { asReader, type SessionName, withHistoryId, withReplacedSession } from '../state/session-owner.ts';
+import { asReader, type SessionName, withIncarnationId, withReplacedSession } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 
 export interface ConnectInfo {
@@ -12,8 +12,8 @@ export interface ConnectInfo {
   readonly responseChannel: string;
   /** The last session of this client, which the cluster may end at once. */
   readonly replaced: SessionName | undefined;
-  /** The history that the session must have. */
-  readonly historyId?: string | undefined;
+  /** The incarnation that the session must have. */
+  readonly incarnationId?: string | undefined;
 }
 
 /** The ids that tie a response to its challenge. */
@@ -26,11 +26,11 @@ export interface ChallengeInfo {
 export function offerConnectRequest(
   publication: Publication,
   config: ClusterClientConfig,
-  { correlationId, responseChannel, replaced, historyId }: ConnectInfo,
+  { correlationId, responseChannel, replaced, incarnationId }: ConnectInfo,
 ): number {
   const { clientName, readsStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
-  const description = withHistoryId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, historyId);
+  const description = withIncarnationId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, incarnationId);
   const info = readsStandby ? asReader(description) : description;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(

@@ -15,7 +15,7 @@ export interface Engine {
 
 export const ENGINE: Engine = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 1 };
 
-/** @throws AgentTerminationError that says what to do, because other rules would rewrite history. */
+/** @throws AgentTerminationError that says what to do, because other rules would change past results. */
 export function requireLevel({ build, oldestLevel, newestLevel }: Engine, engineLevel: number): void {
   const details = `engineLevel=${engineLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
   if (engineLevel > newestLevel) {

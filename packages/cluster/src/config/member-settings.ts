@@ -21,7 +21,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.founding.delay',
       default: '1s',
       min: '1s',
-      doc: 'How long a member listens for a running cluster that lists its address, before it founds a new one, begins a new history, or leads as the only voter.',
+      doc: 'How long a member listens for a running cluster that lists its address, before it founds a new one, begins a new incarnation, or leads as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',

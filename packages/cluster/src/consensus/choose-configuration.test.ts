@@ -16,7 +16,7 @@ type Side = Parameters<typeof configuration>;
 it.each<[string, Side, number, Side, string, string]>([
   ['takes the change of a later term', ['abc', -1, 3], 3, ['abcd', 3, 3], '', 'adopt abcd'],
   ['keeps its members if a later leader has undone the change', ['abc', -1, 4], -1, ['ab-', 3, 3], '', 'keep abc'],
-  ['takes nothing from a sender without its history', ['abc', -1, 3], 3, ['abcd', 3, 4], 'unproven', 'keep abc'],
+  ['takes nothing from a sender without its incarnation', ['abc', -1, 3], 3, ['abcd', 3, 4], 'unproven', 'keep abc'],
   ['learns the address of any member within one change', ['abc', 2, 3], 3, ['abX', 2, 3], '', 'keep abX'],
   ['learns the address of the sender across changes', ['abc', 2, 3], 3, ['aXY', 1, 2], '', 'keep aXc'],
   ['forgets a move that was undone', ['abX', 3, 3], 3, ['abc', -1, 4], '', 'adopt abc'],

@@ -163,7 +163,7 @@ export interface DiskReport {
   readonly memberId: number;
   /** See `MemberRecord`. Both are 0 if the sender has none. */
   readonly diskId: number;
-  readonly historyId: number;
+  readonly incarnationId: number;
   /** Latest term in which the sender has voted or taken part. */
   readonly candidateTermId: number;
   readonly logStartPosition: number;
@@ -176,9 +176,9 @@ export interface DiskReport {
   readonly isRejoining: boolean;
   /** The sender has had data, so the cluster is not new. */
   readonly hasLostData: boolean;
-  /** The sender has restored or imported data, and waits for a history id. */
+  /** The sender has restored or imported data, and waits for an incarnation id. */
   readonly isFounding: boolean;
-  /** See `HistoryOrigin`. 0 and none if the sender has no origin. */
+  /** See `IncarnationOrigin`. 0 and none if the sender has no origin. */
   readonly sourceId: number;
   readonly founders: readonly { readonly diskId: number }[];
   readonly hasReferencePeer: boolean;

@@ -84,7 +84,7 @@ export interface DiskInfo {
   readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
 }
 
-/** A set of snapshots, or the start of a log that has the whole history. */
+/** A set of snapshots, or the start of a log from which nothing was purged. */
 export interface RecoveryBase {
   readonly logPosition: number;
   /** The recording of the consensus module comes first. */

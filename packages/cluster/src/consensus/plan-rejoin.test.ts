@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
 import {
-  chooseHistory,
+  chooseIncarnation,
   findOutOfReach,
   isTurnToLeave,
   type OwnDisk,
@@ -66,9 +66,9 @@ describe('the snapshots to install', () => {
   });
 });
 
-describe('the history of a member with disk id 1', () => {
-  it.each<[string, object, [diskId: number, historyId: number][], boolean, number | undefined]>([
-    ['stays', { historyId: 7 }, [[2, 9]], false, 7],
+describe('the incarnation of a member with disk id 1', () => {
+  it.each<[string, object, [diskId: number, incarnationId: number][], boolean, number | undefined]>([
+    ['stays', { incarnationId: 7 }, [[2, 9]], false, 7],
     ['is that of the others', {}, [[2, 9]], false, 9],
     [
       'is open while the others disagree',
@@ -103,7 +103,7 @@ describe('the history of a member with disk id 1', () => {
     ],
     [
       'is founded when that member is replaced',
-      { historyId: 0 },
+      { incarnationId: 0 },
       [
         [2, 0],
         [4, 0],
@@ -112,8 +112,8 @@ describe('the history of a member with disk id 1', () => {
       7,
     ],
   ])('%s', (_, own, peers, hasReferenceMember, expected) => {
-    const disks = peers.map(([diskId, historyId]) => ({ diskId, historyId }));
-    expect(chooseHistory({ diskId: 1, ...own }, 3, { disks, hasReferenceMember })).toBe(expected);
+    const disks = peers.map(([diskId, incarnationId]) => ({ diskId, incarnationId }));
+    expect(chooseIncarnation({ diskId: 1, ...own }, 3, { disks, hasReferenceMember })).toBe(expected);
   });
 });
 

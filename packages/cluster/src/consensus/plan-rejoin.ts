@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides from the answers of the other members to which history a member belongs, and which snapshots it installs. A
- * member that has lost data has forgotten its votes and the entries that it confirmed, so it also learns from them what
- * it may have promised. See ADR 181 and ADR 182.
+ * Decides from the answers of the other members to which incarnation a member belongs, and which snapshots it installs.
+ * A member that has lost data has forgotten its votes and the entries that it confirmed, so it also learns from them
+ * what it may have promised. See ADR 181 and ADR 182.
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
@@ -11,8 +11,8 @@ import { type DiskReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
-/** The history id of a member that runs beside members of the reference, which have none. */
-export const NO_HISTORY = 0;
+/** The incarnation id of a member that runs beside members of the reference, which have none. */
+export const NO_INCARNATION = 0;
 
 export type PeerDisk = LogEnd &
   Pick<DiskReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
@@ -46,7 +46,7 @@ export interface RejoinPlan {
 }
 
 type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs' | 'memberIds'>;
-type Identity = Pick<DiskReport, 'diskId' | 'historyId'>;
+type Identity = Pick<DiskReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
 /** Longer than the time between two checks of a member. */
@@ -54,38 +54,40 @@ const TURN_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
 /**
- * A member joins the history of the others. If they have none, all members found one together: each computes the same
- * id from the random ids of their disks. One that must not found a history gives 0 as that id.
+ * A member joins the incarnation of the others. If they have none, all members found one together: each computes the
+ * same id from the random ids of their disks. One that must not found an incarnation gives 0 as that id.
  *
  * @returns undefined while the member must wait for more answers.
  */
-export function chooseHistory(
-  own: { readonly diskId: number; readonly historyId?: number | undefined },
+export function chooseIncarnation(
+  own: { readonly diskId: number; readonly incarnationId?: number | undefined },
   memberCount: number,
   { disks, hasReferenceMember }: Pick<Survey<Identity>, 'disks' | 'hasReferenceMember'>,
 ): number | undefined {
-  if (own.historyId !== undefined && own.historyId !== NO_HISTORY) {
-    return own.historyId;
+  if (own.incarnationId !== undefined && own.incarnationId !== NO_INCARNATION) {
+    return own.incarnationId;
   }
-  const ids = disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY);
+  const ids = disks.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION);
   if (ids.length > 0) {
     const needed = Math.min(ids.length, quorumSize(memberCount));
-    return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.historyId;
+    return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.incarnationId;
   }
   if ([own, ...disks].filter(({ diskId }) => diskId !== 0).length === memberCount) {
     return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
   }
-  return hasReferenceMember ? NO_HISTORY : own.historyId;
+  return hasReferenceMember ? NO_INCARNATION : own.incarnationId;
 }
 
-/** The history whose log begins anew from the snapshots at this position. All members that do so get the same id. */
-export function seededHistory(historyId: number | undefined, logPosition: number): number | undefined {
-  return historyId && ((historyId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
+/**
+ * The incarnation whose log begins anew from the snapshots at this position. All members that do so get the same id.
+ */
+export function seededIncarnation(incarnationId: number | undefined, logPosition: number): number | undefined {
+  return incarnationId && ((incarnationId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
 }
 
-/** The form in which people and services see a history id. */
-export function historyText(historyId: number): string {
-  return historyId.toString(16).padStart(12, '0');
+/** The form in which people and services see an incarnation id. */
+export function incarnationText(incarnationId: number): string {
+  return incarnationId.toString(16).padStart(12, '0');
 }
 
 /** @returns undefined while the member must keep what it has, and wait for more answers. */

@@ -24,7 +24,7 @@ describe('which member starts', () => {
     return { join: [], members, member, membersCheck: 'endpoints', ...more };
   };
   const JOIN = { join: ['x:9002'] };
-  const used = { historyId: 9, memberId: 1 };
+  const used = { incarnationId: 9, memberId: 1 };
 
   it.each<[string, StartSettings, StartRecord, string]>([
     ['an empty founder', settings('aBc'), {}, '1 of a,b,c'],
@@ -33,7 +33,7 @@ describe('which member starts', () => {
     ['a member with old settings', settings('B'), { ...used, configuration: changed('abc') }, '1 of a,b,c'],
     ['a member at a new address', settings('X', JOIN), { ...used, configuration: changed('abc') }, '1 of a,x,c'],
     ['the disk of another member', settings('C'), { ...used, configuration: changed('abc') }, 'OTHER_OWNER'],
-    ['a seeded disk elsewhere', settings('X'), { historyId: 9, configuration: changed('abc') }, 'NOT_IN_DIRECTORY'],
+    ['a seeded disk elsewhere', settings('X'), { incarnationId: 9, configuration: changed('abc') }, 'NOT_IN_DIRECTORY'],
     ['a founder with fewer peers', settings('A'), { configuration: founders('abc') }, 'FEWER_MEMBERS'],
     [
       'a cluster of one with join',
@@ -81,7 +81,7 @@ describe('what member 1 with the disk id 10 does', () => {
   const disk = (memberId: number, more: Partial<HeardDisk> = {}): HeardDisk => ({
     memberId,
     diskId: 100 * (memberId + 1),
-    historyId: 0,
+    incarnationId: 0,
     candidateTermId: 3,
     hasLostData: false,
     isFounding: false,
@@ -91,12 +91,15 @@ describe('what member 1 with the disk id 10 does', () => {
   });
   const restored = (memberId: number, more = {}) => disk(memberId, { sourceId: 77, isFounding: true, ...more });
   const begun = (memberId: number, ...diskIds: number[]) =>
-    disk(memberId, { sourceId: 77, historyId: 8, founders: diskIds.map((diskId) => ({ diskId })) });
+    disk(memberId, { sourceId: 77, incarnationId: 8, founders: diskIds.map((diskId) => ({ diskId })) });
   const ALONE = { memberId: 0, configuration: founders('a') };
   const EMPTY = { lack: 'EMPTY' } as const;
   const RESTORED = { origin: ORIGIN };
   const STRANGER = { stranger: 'x:1' };
-  const ONE_IN_REPAIR = { ...EMPTY, disks: [disk(0, { historyId: 9 }), disk(2, { historyId: 9, hasLostData: true })] };
+  const ONE_IN_REPAIR = {
+    ...EMPTY,
+    disks: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 9, hasLostData: true })],
+  };
   const asStandby = (hosts: string) => {
     const configuration = changed(hosts);
     const members = configuration.members.map((each) => (each.id === 1 ? { ...each, role: 'standby' as const } : each));
@@ -104,19 +107,23 @@ describe('what member 1 with the disk id 10 does', () => {
   };
 
   it.each<[StartRow, Partial<StartInfo>, string]>([
-    ['ALONE', { ...ALONE, historyId: 9, hasListened: false }, 'wait'],
-    ['OWN_HISTORY', { ...ALONE, historyId: 9 }, 'goOn 9'],
-    ['OWN_HISTORY', { historyId: 9, hasListened: false }, 'goOn 9'],
-    ['OWN_HISTORY', { historyId: 9, lack: 'DAMAGED' }, 'repair 9'],
-    ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { historyId: 9 }), disk(2)] }, 'wait'],
+    ['ALONE', { ...ALONE, incarnationId: 9, hasListened: false }, 'wait'],
+    ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'goOn 9'],
+    ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'goOn 9'],
+    ['OWN_INCARNATION', { incarnationId: 9, lack: 'DAMAGED' }, 'repair 9'],
+    ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { incarnationId: 9 }), disk(2)] }, 'wait'],
     ['MAJORITY_LOST', ONE_IN_REPAIR, 'wait'],
     ['MAJORITY_LOST', { ...ONE_IN_REPAIR, leadershipTermId: 2 }, 'wait'],
-    ['OTHERS_HAVE_HISTORY', { ...ONE_IN_REPAIR, leadershipTermId: 3 }, 'repair 9'],
-    ['OTHERS_HAVE_HISTORY', { ...EMPTY, ...asStandby('abc'), disks: [disk(0, { historyId: 9 }), disk(2)] }, 'repair 9'],
-    ['OTHERS_HAVE_HISTORY', { ...EMPTY, disks: [disk(0, { historyId: 410 }), disk(2)] }, 'repair 410'],
-    ['OTHERS_HAVE_HISTORY', { ...EMPTY, hasListened: false, disks: [disk(0, { historyId: 9 })] }, 'repair 9'],
-    ['OTHERS_HAVE_HISTORY', { disks: [disk(0, { historyId: 9 })] }, 'join 9'],
-    ['OTHERS_HAVE_HISTORY', { disks: [disk(0, { historyId: 9 }), disk(2, { historyId: 8 })] }, 'wait'],
+    ['OTHERS_HAVE_INCARNATION', { ...ONE_IN_REPAIR, leadershipTermId: 3 }, 'repair 9'],
+    [
+      'OTHERS_HAVE_INCARNATION',
+      { ...EMPTY, ...asStandby('abc'), disks: [disk(0, { incarnationId: 9 }), disk(2)] },
+      'repair 9',
+    ],
+    ['OTHERS_HAVE_INCARNATION', { ...EMPTY, disks: [disk(0, { incarnationId: 410 }), disk(2)] }, 'repair 410'],
+    ['OTHERS_HAVE_INCARNATION', { ...EMPTY, hasListened: false, disks: [disk(0, { incarnationId: 9 })] }, 'repair 9'],
+    ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 })] }, 'join 9'],
+    ['OTHERS_HAVE_INCARNATION', { disks: [disk(0, { incarnationId: 9 }), disk(2, { incarnationId: 8 })] }, 'wait'],
     ['LISTENING', { ...EMPTY, hasListened: false, disks: [disk(0), disk(2)] }, 'wait'],
     ['LISTENING', { hasListened: false, isRejoinEnabled: false }, 'wait'],
     ['CLAIMED', { ...ALONE, ...STRANGER, hasWaited: false }, 'wait'],
@@ -124,18 +131,18 @@ describe('what member 1 with the disk id 10 does', () => {
     ['CLAIMED', { ...STRANGER, isRejoinEnabled: false }, 'CLAIMED'],
     ['OTHERS_RESTORED', { ...EMPTY, disks: [restored(0), disk(2)] }, 'wait'],
     ['ASKS_LATER', { isRejoinEnabled: false }, 'goOn 0'],
-    ['ASKS_LATER', { historyId: 0, hasListened: false }, 'goOn 0'],
+    ['ASKS_LATER', { incarnationId: 0, hasListened: false }, 'goOn 0'],
     ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'found 410'],
     ['FIRST_START', ALONE, 'found 10'],
     ['FIRST_START', { ...EMPTY, disks: [disk(0)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, configuration: changed('abc'), disks: [disk(0), disk(2)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, hasReferenceMember: true }, 'repair 0'],
     ['STRANGER', { ...RESTORED, ...ALONE, ...STRANGER }, 'CLUSTER_RUNS'],
-    ['OLD_HISTORY', { ...RESTORED, disks: [disk(0, { historyId: 9 }), restored(2)] }, 'CLUSTER_RUNS'],
+    ['OLD_INCARNATION', { ...RESTORED, disks: [disk(0, { incarnationId: 9 }), restored(2)] }, 'CLUSTER_RUNS'],
     ['NOT_LISTENED', { ...RESTORED, ...ALONE, hasListened: false }, 'wait'],
     ['RESTORED_BESIDE_REFERENCE', { ...RESTORED, hasReferenceMember: true }, 'join 0'],
     ['COUNTED', { ...RESTORED, disks: [begun(0, 100, 10)] }, 'join 8'],
-    ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { historyId: 8 })] }, 'repair 8'],
+    ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { incarnationId: 8 })] }, 'repair 8'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
     ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), disks: [begun(0, 100, 300), restored(3)] }, 'wait'],
@@ -162,7 +169,8 @@ describe('what member 1 with the disk id 10 does', () => {
       leadershipTermId: -1,
       ...info,
     });
-    const text = 'code' in plan ? plan.code : 'historyId' in plan ? `${plan.action} ${plan.historyId}` : plan.action;
+    const text =
+      'code' in plan ? plan.code : 'incarnationId' in plan ? `${plan.action} ${plan.incarnationId}` : plan.action;
     expect([plan.row, text]).toEqual([row, expected]);
   });
 });

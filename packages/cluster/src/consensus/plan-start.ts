@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decision at each start of a member: it goes on, founds a history, joins one, is repaired, or refuses. See
+ * The decision at each start of a member: it goes on, founds an incarnation, joins one, is repaired, or refuses. See
  * ADR 217.
  *
  * `identify` needs only the directory and the settings, and says which member starts. `planStart` adds what that member
@@ -11,15 +11,15 @@ import { foundersOf, type MemberConfiguration, memberLike, type StoredMembership
 import { votersOf } from './configuration.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
-import { chooseHistory, historyText, NO_HISTORY } from './plan-rejoin.ts';
+import { chooseIncarnation, incarnationText, NO_INCARNATION } from './plan-rejoin.ts';
 import { quorumSize } from './quorum.ts';
 import { type Refusal, refuse } from './refusals.ts';
 
-/** The data with which `restore` or `force-new-cluster` has told a member to begin a new history. See ADR 216. */
-export interface HistoryOrigin {
+/** The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See ADR 216. */
+export interface IncarnationOrigin {
   /** Equal on the members that were restored from the same backup, for the same members. Never 0. */
   readonly sourceId: number;
-  /** The disks that have begun the history. Empty until then. */
+  /** The disks that have begun the incarnation. Empty until then. */
   readonly founderDiskIds: readonly number[];
   /** The end of the restored log, if the members have other addresses than the old ones, which may still run. */
   readonly copiedPosition?: number | undefined;
@@ -30,20 +30,22 @@ export interface StartRecord {
   /**
    * Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members.
    */
-  readonly historyId?: number | undefined;
-  readonly origin?: HistoryOrigin | undefined;
+  readonly incarnationId?: number | undefined;
+  readonly origin?: IncarnationOrigin | undefined;
   /** This member, and all members. */
   readonly memberId?: number | undefined;
   readonly configuration?: MemberConfiguration | undefined;
   /** Only in the directory of a backup: the members of the cluster that it copies. */
   readonly backedUpConfiguration?: MemberConfiguration | undefined;
-  /** A member of another cluster that has called this one before it had a history. A restart must not forget that. */
+  /**
+   * A member of another cluster that has called this one before it had an incarnation. A restart must not forget that.
+   */
   readonly stranger?: string | undefined;
 }
 
-/** Whether a command has told the member to begin a new history, and it has not done so yet. */
-export function awaitsHistory({ historyId, origin }: StartRecord): boolean {
-  return origin !== undefined && historyId === undefined;
+/** Whether a command has told the member to begin a new incarnation, and it has not done so yet. */
+export function awaitsIncarnation({ incarnationId, origin }: StartRecord): boolean {
+  return origin !== undefined && incarnationId === undefined;
 }
 
 // Which member starts.
@@ -66,16 +68,16 @@ export type Identity =
  * give only the address of this member, and those of founders that have never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
-  const { configuration: stored, historyId = NO_HISTORY } = record;
+  const { configuration: stored, incarnationId = NO_INCARNATION } = record;
   const { join, member } = settings;
   if (record.backedUpConfiguration !== undefined) {
     return refuse('IS_BACKUP', '');
   }
-  if (awaitsHistory(record)) {
+  if (awaitsIncarnation(record)) {
     return stored === undefined ? refuse('RESTORE_INCOMPLETE', '') : identifyRestored(settings, record, stored);
   }
   const isUnchanged = stored?.changeTermId === NULL_VALUE;
-  if (stored === undefined || (isUnchanged && (historyId === NO_HISTORY || record.memberId === undefined))) {
+  if (stored === undefined || (isUnchanged && (incarnationId === NO_INCARNATION || record.memberId === undefined))) {
     return join.length > 0 ? { action: 'join' } : identifyFounder(settings, record);
   }
   const namesFounders = namesFoundersOf(settings, stored);
@@ -104,7 +106,7 @@ export function ownerRefusal(foundMemberId: number | undefined, memberId: number
 
 function identifyFounder({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
-  // Fewer members would have a quorum of their own, and begin a second history.
+  // Fewer members would have a quorum of their own, and begin a second incarnation.
   const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRefusal(record.memberId, member.id) ??
@@ -163,14 +165,14 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
 
 export type HeardDisk = Pick<
   DiskReport,
-  'candidateTermId' | 'diskId' | 'founders' | 'hasLostData' | 'historyId' | 'isFounding' | 'memberId' | 'sourceId'
+  'candidateTermId' | 'diskId' | 'founders' | 'hasLostData' | 'incarnationId' | 'isFounding' | 'memberId' | 'sourceId'
 >;
 
 export interface StartInfo extends StartRecord, StoredMembership {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
   readonly diskId: number;
-  /** The id for a history that this member begins. */
+  /** The id for an incarnation that this member begins. */
   readonly randomId: number;
   /** What the disk lacks, if other members are to supply it. */
   readonly lack: RepairCause['kind'] | undefined;
@@ -194,7 +196,7 @@ export type StartPlan =
   | {
       /** With `repair`, the member takes its data from the others. With all other actions it keeps what it has. */
       readonly action: 'goOn' | 'found' | 'join' | 'repair';
-      readonly historyId: number;
+      readonly incarnationId: number;
       readonly founderDiskIds?: readonly number[];
     };
 
@@ -202,34 +204,36 @@ type Row = (info: StartInfo) => StartPlan | false | undefined;
 
 const WAIT = { action: 'wait' } as const;
 
-const OWN_HISTORY_ROWS = {
+const OWN_INCARNATION_ROWS = {
   // Any other member needs the votes of others, and so hears them before it serves.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
-  OWN_HISTORY: ({ historyId = NO_HISTORY, lack }) =>
-    historyId !== NO_HISTORY && { action: lack === undefined ? 'goOn' : 'repair', historyId },
+  OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, lack }) =>
+    incarnationId !== NO_INCARNATION && { action: lack === undefined ? 'goOn' : 'repair', incarnationId },
 } satisfies Record<string, Row>;
 
-const NEW_HISTORY_ROWS = {
+const NEW_INCARNATION_ROWS = {
   STRANGER: ({ stranger }) => stranger !== undefined && refuse('CLUSTER_RUNS', `sender=${stranger}`),
-  OLD_HISTORY: (info) => {
-    const ownIds = begunFromSource(info).map(({ historyId }) => historyId);
-    return runsRefusal(info.disks.find(({ historyId }) => historyId !== NO_HISTORY && !ownIds.includes(historyId)));
+  OLD_INCARNATION: (info) => {
+    const ownIds = begunFromSource(info).map(({ incarnationId }) => incarnationId);
+    return runsRefusal(
+      info.disks.find(({ incarnationId }) => incarnationId !== NO_INCARNATION && !ownIds.includes(incarnationId)),
+    );
   },
   NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
   RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, lack }) =>
-    hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', historyId: NO_HISTORY },
+    hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   COUNTED: (info) => {
     const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
     const founderDiskIds = begun?.founders.map(({ diskId }) => diskId) ?? [];
-    return info.lack === undefined && begun && { action: 'join', historyId: begun.historyId, founderDiskIds };
+    return info.lack === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, founderDiskIds };
   },
-  // An earlier disk of this member may have voted in that history, so it counts as one that has lost its disk.
+  // An earlier disk of this member may have voted in that incarnation, so it counts as one that has lost its disk.
   LATE: (info) => {
-    const { historyId } = begunFromSource(info)[0] ?? {};
-    const runs = info.disks.filter((disk) => disk.historyId === historyId).length >= quorumOf(info);
-    return historyId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', historyId };
+    const { incarnationId } = begunFromSource(info)[0] ?? {};
+    const runs = info.disks.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
+    return incarnationId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId };
   },
-  // That history can't go on without these disks, so it comes from an earlier restore of the same backup.
+  // That incarnation can't go on without these disks, so it comes from an earlier restore of the same backup.
   EARLIER_RESTORE: (info) => {
     const [begun] = begunFromSource(info);
     const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
@@ -241,42 +245,46 @@ const NEW_HISTORY_ROWS = {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
     const founderDiskIds = readyDiskIds(info);
-    // A voter that has just asked for our disk, and is now silent, may be storing a history id. We must not choose a
-    // second.
+    // A voter that has just asked for our disk, and is now silent, may be storing an incarnation id. We must not choose
+    // a second.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
     const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
     const begins = isVoter(info) && info.lack === undefined && isFirst && isEnough;
-    return begins ? { action: 'found', historyId: randomId, founderDiskIds } : WAIT;
+    return begins ? { action: 'found', incarnationId: randomId, founderDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
 
-const NO_HISTORY_ROWS = {
-  // The others may lack answered calls. Only a command may give those up, and it begins a new history.
+const NO_INCARNATION_ROWS = {
+  // The others may lack answered calls. Only a command may give those up, and it begins a new incarnation.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
-  OTHERS_HAVE_HISTORY: (info) =>
-    info.disks.some(({ historyId }) => historyId !== NO_HISTORY) && withHistory(info, 'join', info.diskId),
-  LISTENING: ({ hasListened, historyId }) => historyId === undefined && !hasListened && WAIT,
+  OTHERS_HAVE_INCARNATION: (info) =>
+    info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
+    withIncarnation(info, 'join', info.diskId),
+  LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
   // One that the settings name may still answer. A member that has learnt a change from such a one waits for its
   // voters.
-  CLAIMED: ({ configuration, hasWaited, historyId, stranger }) =>
-    historyId === undefined &&
+  CLAIMED: ({ configuration, hasWaited, incarnationId, stranger }) =>
+    incarnationId === undefined &&
     stranger !== undefined &&
     configuration.changeTermId === NULL_VALUE &&
     (hasWaited ? refuse('CLAIMED', `sender=${stranger}`) : WAIT),
   OTHERS_RESTORED: ({ disks }) => disks.some(({ sourceId }) => sourceId !== 0) && WAIT,
-  // It asks the others for the history while it runs.
+  // It asks the others for the incarnation while it runs.
   ASKS_LATER: (info) =>
-    (info.historyId === NO_HISTORY || (!info.isRejoinEnabled && !isAlone(info))) &&
-    info.lack === undefined && { action: 'goOn', historyId: NO_HISTORY },
-  FIRST_START: (info) => withHistory(info, 'found', mayFound(info) ? info.diskId : 0),
+    (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
+    info.lack === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
+  FIRST_START: (info) => withIncarnation(info, 'found', mayFound(info) ? info.diskId : 0),
 } satisfies Record<string, Row>;
 
-export type StartRow = keyof typeof OWN_HISTORY_ROWS | keyof typeof NEW_HISTORY_ROWS | keyof typeof NO_HISTORY_ROWS;
+export type StartRow =
+  | keyof typeof OWN_INCARNATION_ROWS
+  | keyof typeof NEW_INCARNATION_ROWS
+  | keyof typeof NO_INCARNATION_ROWS;
 
 export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow } {
-  const rows = awaitsHistory(info) ? NEW_HISTORY_ROWS : { ...OWN_HISTORY_ROWS, ...NO_HISTORY_ROWS };
+  const rows = awaitsIncarnation(info) ? NEW_INCARNATION_ROWS : { ...OWN_INCARNATION_ROWS, ...NO_INCARNATION_ROWS };
   const decided = Object.entries<Row>(rows).flatMap(([row, decide]) => {
     const plan = decide(info);
     return plan ? { ...plan, row: row as StartRow } : [];
@@ -284,42 +292,44 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow
   return decided[0] as (typeof decided)[number]; // the last row of each table always applies
 }
 
-/** A member that knows of a cluster withholds its disk id, without which the others can't found a history either. */
+/**
+ * A member that knows of a cluster withholds its disk id, without which the others can't found an incarnation either.
+ */
 export function mayFound(record: StartRecord): boolean {
-  const knowsChange = !awaitsHistory(record) && record.configuration?.changeTermId !== NULL_VALUE;
-  return record.historyId !== undefined || (record.stranger === undefined && !knowsChange);
+  const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
+  return record.incarnationId !== undefined || (record.stranger === undefined && !knowsChange);
 }
 
 /**
- * Whether this disk and others are new, and so many that they may have been a quorum of the history that the rest has.
- * A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has all
- * entries.
+ * Whether this disk and others are new, and so many that they may have been a quorum of the incarnation that the rest
+ * has. A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has
+ * all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
-  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, leadershipTermId, memberId } = info;
+  const { configuration, diskId, disks, hasReferenceMember, incarnationId, lack, leadershipTermId, memberId } = info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
-  const keptIds = disks.map((disk) => disk.historyId).filter((id) => id !== NO_HISTORY);
-  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(info)) {
+  const keptIds = disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
+  if (lack !== 'EMPTY' || incarnationId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(info)) {
     return false;
   }
   // The founders store the id that they have computed at different times.
-  const founding = { disks: disks.map((disk) => ({ ...disk, historyId: NO_HISTORY })), hasReferenceMember };
-  const isFounder = keptIds[0] === chooseHistory({ diskId }, memberCount, founding);
+  const founding = { disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })), hasReferenceMember };
+  const isFounder = keptIds[0] === chooseIncarnation({ diskId }, memberCount, founding);
   const hasLeader = leadershipTermId >= Math.max(0, ...disks.map((disk) => disk.candidateTermId));
-  const lost = disks.filter((disk) => disk.historyId === NO_HISTORY || (disk.hasLostData && !hasLeader));
+  const lost = disks.filter((disk) => disk.incarnationId === NO_INCARNATION || (disk.hasLostData && !hasLeader));
   return !isFounder && lost.length + 1 >= quorumSize(memberCount);
 }
 
-function withHistory(info: StartInfo, action: 'found' | 'join', diskId: number): StartPlan {
+function withIncarnation(info: StartInfo, action: 'found' | 'join', diskId: number): StartPlan {
   const memberCount = votersOf(info.configuration, info.memberId).otherIds.length + 1;
-  const historyId = chooseHistory({ diskId, historyId: info.historyId }, memberCount, info);
-  if (historyId === undefined) {
+  const incarnationId = chooseIncarnation({ diskId, incarnationId: info.incarnationId }, memberCount, info);
+  if (incarnationId === undefined) {
     return WAIT;
   }
-  if (action === 'found' && historyId !== NO_HISTORY && (info.lack ?? 'EMPTY') === 'EMPTY') {
-    return { action, historyId };
+  if (action === 'found' && incarnationId !== NO_INCARNATION && (info.lack ?? 'EMPTY') === 'EMPTY') {
+    return { action, incarnationId };
   }
-  return { action: info.lack === undefined ? 'join' : 'repair', historyId };
+  return { action: info.lack === undefined ? 'join' : 'repair', incarnationId };
 }
 
 function isAlone({ configuration, memberId }: StartInfo): boolean {
@@ -334,12 +344,14 @@ function quorumOf({ configuration, memberId }: StartInfo): number {
   return votersOf(configuration, memberId).quorum;
 }
 
-/** The members that have begun a history from the same source as this one. */
+/** The members that have begun an incarnation from the same source as this one. */
 function begunFromSource({ disks, origin }: StartInfo): HeardDisk[] {
-  return disks.filter(({ historyId, sourceId }) => historyId !== NO_HISTORY && sourceId === origin?.sourceId);
+  return disks.filter(
+    ({ incarnationId, sourceId }) => incarnationId !== NO_INCARNATION && sourceId === origin?.sourceId,
+  );
 }
 
-/** The disks of the voters that are ready to begin a history from the same source as this member. */
+/** The disks of the voters that are ready to begin an incarnation from the same source as this member. */
 function readyDiskIds(info: StartInfo): number[] {
   const { diskId, disks, origin } = info;
   const ready = disks.filter((disk) => disk.isFounding && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
@@ -351,5 +363,7 @@ function counts({ founders }: HeardDisk, diskId: number): boolean {
 }
 
 function runsRefusal(disk: HeardDisk | undefined): Refusal | undefined {
-  return disk && refuse('CLUSTER_RUNS', `memberId=${disk.memberId} historyId=${historyText(disk.historyId)}`);
+  return (
+    disk && refuse('CLUSTER_RUNS', `memberId=${disk.memberId} incarnationId=${incarnationText(disk.incarnationId)}`)
+  );
 }

@@ -61,7 +61,7 @@ export const REFUSALS = {
   },
   CLUSTER_RUNS: {
     problem:
-      'this member begins no new history, because it has heard a member of another one, which may have newer data',
+      'this member begins no new incarnation, because it has heard a member of another one, which may have newer data',
     remedies: ['JOIN', 'RESTORE', 'FORCE'],
   },
   NOT_LISTED: {

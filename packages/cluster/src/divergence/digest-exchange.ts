@@ -22,7 +22,7 @@ interface Links {
 }
 
 /** The comparisons of one service, oldest first. */
-interface History {
+interface ServiceDigests {
   readonly recent: Comparison[];
   readonly snapshots: Comparison[];
   lastDisputed: Comparison | undefined;
@@ -36,8 +36,8 @@ export class DigestExchange {
   hasUnsentDigest = false;
   readonly #memberId: number;
   #voters: Voters;
-  /** Indexed by service id. A reference service, or one without the check, has no history. */
-  readonly #histories = new Map<number, History>();
+  /** Indexed by service id. A reference service, or one without the check, has no digests here. */
+  readonly #byService = new Map<number, ServiceDigests>();
 
   constructor(memberId: number, voters: Voters) {
     this.#memberId = memberId;
@@ -50,7 +50,7 @@ export class DigestExchange {
 
   setVoters(voters: Voters): void {
     this.#voters = voters;
-    for (const { lastDisputed, recent, snapshots } of this.#histories.values()) {
+    for (const { lastDisputed, recent, snapshots } of this.#byService.values()) {
       for (const comparison of [lastDisputed, ...snapshots, ...recent]) {
         comparison?.setVoters(voters);
       }
@@ -59,13 +59,13 @@ export class DigestExchange {
 
   /** All services that take part have reached this position. */
   get logPosition(): number {
-    return Math.min(...[...this.#histories.values()].map(({ logPosition }) => logPosition));
+    return Math.min(...[...this.#byService.values()].map(({ logPosition }) => logPosition));
   }
 
   /** The comparisons that matter now. A digest covers all earlier ones since the last snapshot. */
   get current(): Comparison[] {
     const current: Comparison[] = [];
-    for (const { lastDisputed, snapshots, recent } of this.#histories.values()) {
+    for (const { lastDisputed, snapshots, recent } of this.#byService.values()) {
       for (const comparison of [lastDisputed, snapshots.at(-1), recent.at(-1)]) {
         if (comparison !== undefined) {
           current.push(comparison);
@@ -77,12 +77,12 @@ export class DigestExchange {
 
   /** The comparisons of all services at one position. */
   at(logPosition: number): Comparison[] {
-    return [...this.#histories.keys()].flatMap((serviceId) => this.#find(serviceId, logPosition) ?? []);
+    return [...this.#byService.keys()].flatMap((serviceId) => this.#find(serviceId, logPosition) ?? []);
   }
 
   /** The last position before a digest at which no member has differed. */
   agreedBefore({ serviceId, startPosition, logPosition }: ServiceDigest): number {
-    const agreed = this.#histories
+    const agreed = this.#byService
       .get(serviceId)
       ?.recent.findLast(
         ({ own, others, isDisputed }) =>
@@ -96,45 +96,45 @@ export class DigestExchange {
 
   onOwnDigest(digest: ServiceDigest): void {
     const { serviceId, startPosition, logPosition } = digest;
-    const history = this.#histories.get(serviceId) ?? {
+    const ofService = this.#byService.get(serviceId) ?? {
       recent: [],
       snapshots: [],
       lastDisputed: undefined,
       logPosition,
     };
-    this.#histories.set(serviceId, history);
-    history.logPosition = logPosition;
+    this.#byService.set(serviceId, ofService);
+    ofService.logPosition = logPosition;
     this.hasUnsentDigest = true;
     if (logPosition > startPosition) {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#voters);
-      const last = history.recent.at(-1);
+      const last = ofService.recent.at(-1);
       // The new hashes do not cover the old ones, even after a failed snapshot.
       if (last?.own.logPosition === startPosition) {
-        keep(history.snapshots, last, KEPT_SNAPSHOTS);
+        keep(ofService.snapshots, last, KEPT_SNAPSHOTS);
       }
-      keep(history.recent, comparison, KEPT_DIGESTS);
+      keep(ofService.recent, comparison, KEPT_DIGESTS);
     }
   }
 
   /** @returns the comparison, if it has changed. */
   onMessage(message: DigestMessage, links: Links): Comparison | undefined {
     const { memberId, serviceId, logPosition } = message;
-    const history = this.#histories.get(serviceId);
+    const ofService = this.#byService.get(serviceId);
     const comparison = this.#find(serviceId, logPosition);
     const other = message.type === 'ServiceDigest' ? message : undefined;
     if (other?.isAnswer === false) {
       if (comparison !== undefined) {
         links.send(memberId, this.#messageOf(comparison, true));
-      } else if (history === undefined || history.logPosition >= logPosition) {
+      } else if (ofService === undefined || ofService.logPosition >= logPosition) {
         links.send(memberId, { type: 'NoServiceDigest', memberId: this.#memberId, serviceId, logPosition });
       }
     }
-    if (history === undefined || !comparison?.add(memberId, other)) {
+    if (ofService === undefined || !comparison?.add(memberId, other)) {
       return undefined;
     }
     if (comparison.isDisputed) {
-      history.lastDisputed = comparison;
+      ofService.lastDisputed = comparison;
     }
     return comparison;
   }
@@ -152,9 +152,12 @@ export class DigestExchange {
   }
 
   #find(serviceId: number, logPosition: number): Comparison | undefined {
-    const history = this.#histories.get(serviceId);
+    const ofService = this.#byService.get(serviceId);
     const isThere = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
-    return history && (history.recent.findLast(isThere) ?? [history.lastDisputed, ...history.snapshots].find(isThere));
+    return (
+      ofService &&
+      (ofService.recent.findLast(isThere) ?? [ofService.lastDisputed, ...ofService.snapshots].find(isThere))
+    );
   }
 
   #messageOf({ own }: Comparison, isAnswer: boolean): DigestMessage {

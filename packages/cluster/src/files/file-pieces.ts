@@ -152,8 +152,8 @@ export class FileWindow {
   }
 
   /**
-   * Covers a range without holes. Pieces that the next one does not continue are of another history, so they count as
-   * damage.
+   * Covers a range without holes. Pieces that the next one does not continue are of another incarnation, so they count
+   * as damage.
    *
    * @param lastChecksum that of the file up to `to`, if it is known.
    */

@@ -24,7 +24,7 @@ import {
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
-import { seededHistory } from '../consensus/plan-rejoin.ts';
+import { seededIncarnation } from '../consensus/plan-rejoin.ts';
 import type { StartRecord } from '../consensus/plan-start.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
@@ -93,7 +93,7 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   pendingCopies: ['pendingCopies', { minRecordingId: 'minRecordingId', sessionId: 'sessionId' }],
   retiredRecordingIds: 'retiredRecordingIds',
   divergence: ['divergence', { logPosition: 'logPosition', count: 'count' }],
-  historyId: 'historyId',
+  incarnationId: 'incarnationId',
   origin: ['origin', { sourceId: 'sourceId', founderDiskIds: 'founderDiskIds', copiedPosition: 'copiedPosition' }],
   memberId: 'memberId',
   configuration: ['configuration', CONFIGURATION_NAMES],
@@ -145,7 +145,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   // Each disk counts its generations from 0, so either copy may be the old one.
   if (intact.some((copy) => copy.diskId !== known.diskId)) {
     return lose(
-      { ...known, historyId: undefined, origin: undefined },
+      { ...known, incarnationId: undefined, origin: undefined },
       'the copies of the record are from different disks',
     );
   }
@@ -231,7 +231,7 @@ export function readNewestCopy(files: Files, directory: string): MemberRecord | 
     .sort((a, b) => b.generation - a.generation || b.commitPosition - a.commitPosition)[0];
 }
 
-/** For a disk or a history: 48 bits, and never 0. */
+/** For a disk or an incarnation: 48 bits, and never 0. */
 export function randomId(host: Platform['host']): number {
   return (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1;
 }
@@ -293,12 +293,14 @@ function importLog(recordingLog: Uint8Array) {
   return { recordingLog, latestTermId, commitPosition: 0, logOrigin: undefined };
 }
 
-/** Positions begin at 0 again, so this is a new history. All members have the same files, so one may copy another's. */
+/**
+ * Positions begin at 0 again, so this is a new incarnation. All members have the same files, so one may copy another's.
+ */
 function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
   const seedIds = (plausibleEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
   const source = plausibleEntries(known.recordingLog)?.find(({ recordingId }) => recordingId === Math.max(...seedIds));
-  const historyId = seededHistory(known.historyId, source?.logPosition ?? 0);
-  return { ...importLog(recordingLog), historyId, memberId: undefined, lostSnapshotPosition: undefined };
+  const incarnationId = seededIncarnation(known.incarnationId, source?.logPosition ?? 0);
+  return { ...importLog(recordingLog), incarnationId, memberId: undefined, lostSnapshotPosition: undefined };
 }
 
 function termsOf(entries: Entries): Entries {

@@ -15,7 +15,7 @@ export const DISK_STEP = 'USE_DISK';
 export interface Stretch extends ByteRange {
   readonly previousChecksum?: number | undefined;
   readonly checksum?: number | undefined;
-  /** It has pieces of another history, which look intact. */
+  /** It has pieces of another incarnation, which look intact. */
   readonly isForeign?: boolean | undefined;
 }
 
@@ -194,7 +194,9 @@ export function* findDamage(name: string, read: ReadBytes, stretches: readonly S
     yield* addDamageOf(reader, stretch, damaged);
     problem ??= reader.problem;
   }
-  problem ??= damaged.some(({ isForeign }) => isForeign) ? 'it has bytes of another history' : 'pieces are not intact';
+  problem ??= damaged.some(({ isForeign }) => isForeign)
+    ? 'it has bytes of another incarnation'
+    : 'pieces are not intact';
   return { damaged, problem };
 }
 

@@ -149,10 +149,10 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const membership =
     resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.membership === undefined) {
-    const { historyId, repairCause, latestTermId, memberId } = memberFiles.record;
+    const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
     // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised
     // nothing.
-    const isOwned = repairCause?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
+    const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const refusal = ownerRefusal(isOwned ? memberId : undefined, membership.memberId);
     if (refusal !== undefined) {
       throw refusalError(refusal, given.config.clusterDirectoryName);

@@ -247,7 +247,7 @@ export function fileReader(store: PartStore, files: readonly PointFile[]): ReadF
 
 /**
  * The files of the services in a backup, newest point first. A point is left out if newer ones have all of its parts.
- * Another history may have other bytes under the same name, so the caller must verify what it reads.
+ * Another incarnation may have other bytes under the same name, so the caller must verify what it reads.
  */
 export function backupFileSources(files: Files, backupDirectory: string): FileSource[] {
   if (isMirror(files, backupDirectory)) {
@@ -263,7 +263,7 @@ export function backupFileSources(files: Files, backupDirectory: string): FileSo
     const readRange = fileReader(backup.parts, point.files);
     const source: FileSource = {
       label: `backup=${backupDirectory} point=${point.id}`,
-      history: point.history,
+      incarnation: point.incarnation,
       poll: () => true,
       *read(range) {
         yield DISK_STEP;

@@ -63,9 +63,9 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
     const advice = 'list-points shows all ranges. Choose a place in one of them, or a point with --point';
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Nearest to it, ${nearest.join(', and ')}. ${advice}`);
   }
-  const other = covering.find(({ history }) => history !== found.history);
+  const other = covering.find(({ incarnation }) => incarnation !== found.incarnation);
   if (other !== undefined) {
-    const problem = `points of different histories cover --to=${textOf(wanted)}`;
+    const problem = `points of different incarnations cover --to=${textOf(wanted)}`;
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Add --point ${found.id} or --point ${other.id}`);
   }
   return position === undefined ? found : endingAt(found, position);

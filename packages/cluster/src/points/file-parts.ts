@@ -25,12 +25,12 @@ const keyOf = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): stri
 /** @throws AeronError SNAPSHOT_UNUSABLE if no source has a range; BackupDiskError. */
 export function* copyFiles(
   dependencies: Dependencies,
-  history: string,
+  incarnation: string,
   lists: FileLists,
   pool: SourcePool,
 ): Task<PointFile[]> {
   const { backup, platform } = dependencies;
-  const point = backup.points.findLast((each) => each.history === history) ?? backup.points.at(-1);
+  const point = backup.points.findLast((each) => each.incarnation === incarnation) ?? backup.points.at(-1);
   const known = new Map(
     [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [keyOf(file), file]),
   );
@@ -44,13 +44,13 @@ export function* copyFiles(
       known.set(keyOf(file), { ...file, parts });
       if (platform.clock.nanoTime() >= noteAtNs) {
         yield* backup.parts.flush();
-        backup.storeUnfinished({ history, files: knownFiles() });
+        backup.storeUnfinished({ incarnation, files: knownFiles() });
         noteAtNs = platform.clock.nanoTime() + NOTE_INTERVAL_NS;
       }
     }
     return knownFiles();
   } finally {
-    backup.unfinished = { history, files: knownFiles() };
+    backup.unfinished = { incarnation, files: knownFiles() };
   }
 }
 

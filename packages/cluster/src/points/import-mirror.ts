@@ -15,7 +15,7 @@ import type { Progress } from './progress.ts';
 import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 
-const HISTORY = 'mirror';
+const INCARNATION = 'mirror';
 
 interface Mirror {
   readonly platform: Platform;
@@ -58,7 +58,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
     const { startTimeMs, timeMs, fileLists } = reader;
     if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
       const pool = new SourcePool(clock, [directorySource(files, directory)]);
-      const copied = { history: HISTORY, files: yield* copyFiles(mirror, HISTORY, fileLists, pool) };
+      const copied = { incarnation: INCARNATION, files: yield* copyFiles(mirror, INCARNATION, fileLists, pool) };
       const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
       yield* backup.parts.flush();
       backup.add({ id: 1, ...copied, startTimeMs, timeMs, configuration, snapshots, log, replaced: [] });

@@ -72,8 +72,8 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this much for the next one. */
 export interface CopiedFiles {
-  /** Tells clusters apart, and the histories of one cluster. */
-  readonly history: string;
+  /** Tells clusters apart, and the incarnations of one cluster. */
+  readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
 
@@ -122,7 +122,7 @@ const RECORDING_NAMES: StoredNames<PointRecording> = {
 
 const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
   id: 'id',
-  history: 'history',
+  incarnation: 'incarnation',
   startTimeMs: 'startTimeMs',
   timeMs: 'timeMs',
   configuration: ['configuration', CONFIGURATION_NAMES],

@@ -20,7 +20,7 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly recording: StoredRecording };
 
 /** Learns what a member's record needs from a set of snapshots, and from the log after it. */
-export class HistoryReader {
+export class SnapshotAndLogReader {
   /** The files that the snapshots name. */
   readonly fileLists: FileLists;
   /** Oldest first. */
@@ -102,7 +102,7 @@ export class HistoryReader {
   }
 }
 
-export class PointReader extends HistoryReader {
+export class PointReader extends SnapshotAndLogReader {
   readonly #store: PartStore;
 
   constructor(store: PartStore, snapshots: readonly PointSnapshot[]) {

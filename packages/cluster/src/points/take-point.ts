@@ -18,7 +18,7 @@ import {
   findSource,
   type QueryDependencies,
 } from '../backup/find-source.ts';
-import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
 import { readRecording } from '../recordings/read-recording.ts';
 import type { BackupDirectory } from './backup-directory.ts';
@@ -124,10 +124,14 @@ export class PointTaker {
   *takeNext(asks: boolean): Task<RestorePoint> {
     if (asks) {
       const { endpoint, response: before } = this.#source;
-      const history = this.#history;
+      const incarnation = this.#incarnation;
       this.#source = yield* askMember(this.#dependencies, endpoint);
       const { memberId, logRecordingId } = this.#source.response;
-      if (memberId !== before.memberId || logRecordingId !== before.logRecordingId || history !== this.#history) {
+      if (
+        memberId !== before.memberId ||
+        logRecordingId !== before.logRecordingId ||
+        incarnation !== this.#incarnation
+      ) {
         throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
@@ -149,9 +153,11 @@ export class PointTaker {
   }
 
   /** A cluster with members of the reference has no id. The random number with which its log begins stands in. */
-  get #history(): string {
-    const { historyId = NO_HISTORY } = this.#source.origin ?? {};
-    return historyId === NO_HISTORY ? `log-${this.#stream.initialTermId >>> 0}` : historyText(historyId);
+  get #incarnation(): string {
+    const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
+    return incarnationId === NO_INCARNATION
+      ? `log-${this.#stream.initialTermId >>> 0}`
+      : incarnationText(incarnationId);
   }
 
   *#setGoal(): Task<void> {
@@ -172,7 +178,7 @@ export class PointTaker {
   *#continuedPoint(): Task<RestorePoint | undefined> {
     const { backup, config } = this.#dependencies;
     const { endpoint, response } = this.#source;
-    const point = backup.points.findLast(({ history }) => history === this.#history);
+    const point = backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation);
     if (point === undefined || point.log.startPosition > this.#snapshotPosition) {
       return undefined;
     }
@@ -224,7 +230,8 @@ export class PointTaker {
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.cuts.add(this.#snapshotPosition);
     // If damaged log is copied again, the same cuts give the same parts, and so mend the older points.
-    for (const { endPosition } of backup.points.findLast(({ history }) => history === this.#history)?.log.parts ?? []) {
+    for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
+      .parts ?? []) {
       this.#writer.cuts.add(endPosition);
     }
     progress.expect(this.#goal.position - position);
@@ -258,7 +265,7 @@ export class PointTaker {
       return {
         snapshots,
         reader,
-        files: yield* copyFiles(dependencies, this.#history, reader.fileLists, sources.pool),
+        files: yield* copyFiles(dependencies, this.#incarnation, reader.fileLists, sources.pool),
       };
     } catch (error) {
       if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
@@ -277,7 +284,7 @@ export class PointTaker {
   *#copySnapshots(): Task<readonly PointSnapshot[]> {
     const { backup, config, progress } = this.#dependencies;
     const known = backup.points.findLast(
-      (point) => point.history === this.#history && hasSnapshots(point, this.#source),
+      (point) => point.incarnation === this.#incarnation && hasSnapshots(point, this.#source),
     );
     if (known && (yield* backup.parts.findDamaged(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
       return known.snapshots;
@@ -323,7 +330,7 @@ export class PointTaker {
     const times = { startTimeMs: reader.startTimeMs, timeMs: Math.max(reader.timeMs, this.#goal.timeMs) };
     const point = {
       id: backup.nextId,
-      history: this.#history,
+      incarnation: this.#incarnation,
       ...times,
       configuration,
       snapshots,

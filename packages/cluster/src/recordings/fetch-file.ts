@@ -10,7 +10,7 @@ import type { FileRange, FileSource } from './file-sources.ts';
 /** The next source is asked too if one has not answered in this time. */
 const PATIENCE_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
-const OTHER_HISTORY = 'its copy is of another history';
+const OTHER_INCARNATION = 'its copy is of another incarnation';
 
 /** The sources for any number of files. A source is connected only when those before it have not delivered. */
 export class SourcePool {
@@ -98,7 +98,7 @@ export interface Fetched {
   readonly problems: ReadonlyMap<FileSource, string>;
   /** The sources do not continue the prefix. Drop what was delivered, and fetch the file from its start. */
   readonly isPrefixForeign?: boolean;
-  /** This source has delivered pieces of another history. Drop what was delivered, and fetch again without it. */
+  /** This source has delivered pieces of another incarnation. Drop what was delivered, and fetch again without it. */
   readonly foreignSource?: FileSource | undefined;
 }
 
@@ -107,7 +107,7 @@ export interface FetchedFile {
   readonly file: ListedFile;
   /** Sources that were a `foreignSource` for this file. */
   readonly without?: readonly FileSource[];
-  /** An earlier attempt has compared the histories, which can take a read of the whole file. */
+  /** An earlier attempt has compared the incarnations, which can take a read of the whole file. */
   readonly isRetry?: boolean;
 }
 
@@ -174,7 +174,7 @@ class StretchFetch {
     let result: Fetched = { missing: [], problems: new Map() };
     let checksum = this.#stretch.previousChecksum;
     for (let position = from; position < to; ) {
-      const problems = new Map(this.#wanted.without?.map((source) => [source, OTHER_HISTORY]));
+      const problems = new Map(this.#wanted.without?.map((source) => [source, OTHER_INCARNATION]));
       const run = yield* this.#runFromAny(position, checksum, problems);
       if (run !== undefined) {
         onBytes(position, run.bytes);
@@ -210,7 +210,7 @@ class StretchFetch {
         return run;
       }
       if (source.poll() === true) {
-        problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_HISTORY);
+        problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_INCARNATION);
         if (run === undefined && reader.problem === undefined && !this.#told.has(source)) {
           const { serviceId, file } = this.#wanted;
           this.#told.add(source);
@@ -221,14 +221,14 @@ class StretchFetch {
     return undefined;
   }
 
-  /** Whether a source has other pieces before the position. In another history, no piece may even begin there. */
+  /** Whether a source has other pieces before the position. In another incarnation, no piece may even begin there. */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
       const mayBeWithin = source !== this.#source && reader.lacksHeaderAt(position) && !this.#wanted.isRetry;
       if (mayBeWithin && (yield* this.#newReader(source).isWithinPiece(position))) {
-        problems.set(source, OTHER_HISTORY);
+        problems.set(source, OTHER_INCARNATION);
       }
-      if (problems.get(source) === OTHER_HISTORY) {
+      if (problems.get(source) === OTHER_INCARNATION) {
         return true;
       }
     }

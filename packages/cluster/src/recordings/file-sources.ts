@@ -23,8 +23,8 @@ export interface FileRange {
 export interface FileSource {
   /** Names it in errors. */
   readonly label: string;
-  /** The history id of its files, if that is known. */
-  readonly history?: string;
+  /** The incarnation id of its files, if that is known. */
+  readonly incarnation?: string;
   /**
    * Does what is due. The first call begins to connect.
    *

@@ -123,7 +123,7 @@ it('exactly the pieces stay damaged that no copy has intact', () => {
   fc.assert(property, { numRuns: 60, seed: Number(process.env.SEED ?? 1) });
 });
 
-describe.each(['TWO', 'a longer second piece'])('another history, which goes on with "%s"', (second) => {
+describe.each(['TWO', 'a longer second piece'])('another incarnation, which goes on with "%s"', (second) => {
   const ours = build(['one', 'two', 'three', 'four', 'five']);
   const other = build(['one', second, 'three', 'four', 'five']);
 

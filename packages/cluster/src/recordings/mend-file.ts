@@ -11,8 +11,8 @@ import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from '.
 import type { FileSource } from './file-sources.ts';
 
 /**
- * Only the end of a stretch shows whether its pieces are of this history, and once they are written they look intact.
- * So they wait in memory. What exceeds this length is fetched a second time.
+ * Only the end of a stretch shows whether its pieces are of this incarnation, and once they are written they look
+ * intact. So they wait in memory. What exceeds this length is fetched a second time.
  */
 const HELD_LENGTH = 48 * 1024 ** 2;
 /** A member that can serve without a piece waits this long for a source. */
@@ -21,7 +21,7 @@ export const CONNECT_LIMIT_NS = 2.5e9;
 interface MendedFile extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
-  /** The sources may be of any history, so only pieces that lead to a known checksum are taken. */
+  /** The sources may be of any incarnation, so only pieces that lead to a known checksum are taken. */
   readonly needsProof?: boolean;
   /** Called if a write has met a bad sector, which may also have held a part of a piece beside the stretch. */
   readonly onBadSector?: () => void;
@@ -59,7 +59,7 @@ export function* mendFile(pool: SourcePool, target: MendedFile, damaged: readonl
 function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): Task<Mended> {
   const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
   if (fetched.isPrefixForeign) {
-    // Either the pieces before the stretch or the sources are of another history. The checksum at the end decides.
+    // Either the pieces before the stretch or the sources are of another incarnation. The checksum at the end decides.
     const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
     const wider = { ...stretch, from, previousChecksum: undefined };
     const mended = yield* mendStretch(pool, { ...target, needsProof: true }, wider);
@@ -89,7 +89,7 @@ function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): T
   return { missing, problems: fetched.problems, writtenLength };
 }
 
-/** Fetches a stretch until no source of another history has had a part in it. */
+/** Fetches a stretch until no source of another incarnation has had a part in it. */
 function* hold(pool: SourcePool, target: MendedFile, stretch: Stretch) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];

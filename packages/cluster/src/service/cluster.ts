@@ -84,13 +84,13 @@ export class Cluster {
 
   /**
    * Identifies the cluster since it was founded, or last restored from a backup: 12 hexadecimal digits. Give it to
-   * clients together with any position that they store, because positions of different histories can't be compared.
+   * clients together with any position that they store, because positions of different incarnations can't be compared.
    *
    * It is undefined in `onStart`, and in a cluster that has always had members of the reference. The replicated state
    * must not depend on it, because a restored cluster replays old entries under its new id.
    */
-  get historyId(): string | undefined {
-    return this.#state.historyId;
+  get incarnationId(): string | undefined {
+    return this.#state.incarnationId;
   }
 
   /** @internal Undefined until the service has joined a log; null if the consensus module does not tell them. */

@@ -9,7 +9,7 @@ import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
-import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { FileKeeper } from './file-keeper.ts';
 import { LONGEST_POLL_NS } from './log-entries.ts';
@@ -76,10 +76,10 @@ export class ModuleRequests {
         this.termination = { logPosition, ackRequired };
       },
       ModuleGreeting: (greeting) => {
-        const { archives, historyId, ...members } = greeting.toObject();
+        const { archives, incarnationId, ...members } = greeting.toObject();
         dependencies.files.mender.archives = JSON.parse(archives || '[]');
         state.members = members;
-        state.historyId = historyId === NO_HISTORY ? undefined : historyText(historyId);
+        state.incarnationId = incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
         link.hasExtendedProtocol = true;
       },
       ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),

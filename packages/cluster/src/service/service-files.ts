@@ -20,7 +20,7 @@ export interface FileDamage {
 /** @internal */
 export interface DamageListener {
   damageAt(name: string, position: number): FileDamage | undefined;
-  /** The ranges whose pieces look intact, but are known to be of another history. */
+  /** The ranges whose pieces look intact, but are known to be of another incarnation. */
   foreignRanges(name: string): readonly ByteRange[];
   /** Gets what a scan has found outside the given-up ranges. */
   onScanned(name: string, pieces: readonly FilePiece[]): void;

@@ -19,7 +19,7 @@ export interface GreetedMembers {
 export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
-  historyId?: string | undefined;
+  incarnationId?: string | undefined;
   /** As the consensus module has last told them. One of the reference does not. */
   members?: GreetedMembers | undefined;
   role: ClusterRole;

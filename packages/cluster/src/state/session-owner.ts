@@ -167,11 +167,11 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // displays.
 //
 // The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
-// they time out. It also names its history, and a member of another history opens no session for it.
+// they time out. It also names its incarnation, and a member of another incarnation opens no session for it.
 //
-// A member introduces itself to our clients with `0=host:port,1=host:port,historyId=…`. A leader that opens a session
-// adds the longest message that its log takes, and the first term since its start. From that term the client learns
-// whether the cluster was restarted.
+// A member introduces itself to our clients with `0=host:port,1=host:port,incarnationId=…`. A leader that opens a
+// session adds the longest message that its log takes, and the first term since its start. From that term the client
+// learns whether the cluster was restarted.
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
@@ -179,7 +179,7 @@ export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlatio
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
 const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
 const MAX_MESSAGE = /,maxMessageLength=(\d{1,10})\b/;
-const HISTORY = /,historyId=([0-9a-f]{12,14})\b/;
+const INCARNATION = /,incarnationId=([0-9a-f]{12,14})\b/;
 
 /** @returns the client information of a connect request, with the name of the old session. */
 export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
@@ -200,18 +200,18 @@ export function replacedSession(
     : undefined;
 }
 
-/** Adds the history to the client information of a connect request, or to a list of ingress endpoints. */
-export function withHistoryId(text: string, historyId: string | undefined): string {
-  return historyId === undefined ? text : `${text},historyId=${historyId}`;
+/** Adds the incarnation to the client information of a connect request, or to a list of ingress endpoints. */
+export function withIncarnationId(text: string, incarnationId: string | undefined): string {
+  return incarnationId === undefined ? text : `${text},incarnationId=${incarnationId}`;
 }
 
-/** @returns undefined if the text names no history. */
-export function historyIdOf(text: string): string | undefined {
-  return HISTORY.exec(text)?.[1];
+/** @returns undefined if the text names no incarnation. */
+export function incarnationIdOf(text: string): string | undefined {
+  return INCARNATION.exec(text)?.[1];
 }
 
-export function withoutHistoryId(text: string): string {
-  return text.replace(HISTORY, '');
+export function withoutIncarnationId(text: string): string {
+  return text.replace(INCARNATION, '');
 }
 
 export function withMaxMessageLength(introduction: string, length: number | undefined): string {

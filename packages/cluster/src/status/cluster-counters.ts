@@ -321,9 +321,9 @@ export const CLUSTER_COUNTERS = {
     owner: 'service',
     doc: 'Steps of entries that take several duty cycles, such as migrations.',
   },
-  HISTORY_ID: {
+  INCARNATION_ID: {
     typeId: 10_233,
-    label: 'Cluster history id',
+    label: 'Cluster incarnation id',
     kind: 'gauge',
     owner: 'module',
     doc: 'The same number on all members of one cluster; 0 if it has none. It tells clusters with the same cluster id apart.',

@@ -25,7 +25,7 @@ export interface ModuleCounters {
   readonly electionState: Counter;
   readonly electionCount: Counter;
   readonly leadershipTermId: Counter;
-  readonly historyId: Counter;
+  readonly incarnationId: Counter;
   readonly errors: Counter;
   readonly problems: Counter;
   readonly openSessions: Counter;
@@ -60,7 +60,7 @@ const NAMES = {
   electionState: 'ELECTION_STATE',
   electionCount: 'ELECTION_COUNT',
   leadershipTermId: 'LEADERSHIP_TERM_ID',
-  historyId: 'HISTORY_ID',
+  incarnationId: 'INCARNATION_ID',
   errors: 'CONSENSUS_MODULE_ERRORS',
   clientTimeouts: 'CLIENT_TIMEOUTS',
   maxCycleTime: 'MAX_CYCLE_TIME',

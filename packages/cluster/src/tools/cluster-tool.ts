@@ -20,7 +20,7 @@ import { isMirror } from '../points/backup-directory.ts';
 import { COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
-import { archivePlacesOf } from './stored-history.ts';
+import { archivePlacesOf } from './stored-log.ts';
 import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
 
 /** The options of a {@link ClusterTool} that are code, not data. */

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `force-new-cluster`: after the loss of a majority, makes this member the only one of a new history. See ADR 216. */
+/**
+ * `force-new-cluster`: after the loss of a majority, makes this member the only one of a new incarnation. See ADR 216.
+ */
 import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
-import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { REMEDIES, remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, readNewestCopy } from '../files/member-record.ts';
 import { forgetRemoval } from '../files/removal-note.ts';
 import { whileStopped } from './mark-files.ts';
-import { describeHistory, historyOfOne, type NewHistory, prepareHistory } from './new-history.ts';
+import { describeIncarnation, incarnationOfOne, type NewIncarnation, prepareIncarnation } from './new-incarnation.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
 export function forceNewCluster(call: ClusterToolCall): Promise<number> {
@@ -26,9 +28,9 @@ export function forceNewCluster(call: ClusterToolCall): Promise<number> {
     }
     const files = new MemberFiles(platform, directory, { canRepair: false, onError: (error) => print(error.message) });
     try {
-      return force(call, files.record, (history) => {
+      return force(call, files.record, (incarnation) => {
         forgetRemoval(platform.files, directory);
-        prepareHistory(call, files, history);
+        prepareIncarnation(call, files, incarnation);
       });
     } finally {
       files.close();
@@ -36,8 +38,8 @@ export function forceNewCluster(call: ClusterToolCall): Promise<number> {
   });
 }
 
-function force(call: ClusterToolCall, record: MemberRecord, store: (history: NewHistory) => void): number {
-  const { commitPosition, configuration, historyId = NO_HISTORY, repairCause, latestTermId, memberId } = record;
+function force(call: ClusterToolCall, record: MemberRecord, store: (incarnation: NewIncarnation) => void): number {
+  const { commitPosition, configuration, incarnationId = NO_INCARNATION, repairCause, latestTermId, memberId } = record;
   const own = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
   if (configuration === undefined || own === undefined || latestTermId < 0) {
@@ -53,14 +55,14 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (history: New
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
     return EXIT_SUCCESS;
   }
-  const history = historyOfOne(call, { ...record, configuration }, commitPosition);
-  store(history);
-  const details = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} historyId=${historyText(historyId)}`;
+  const incarnation = incarnationOfOne(call, { ...record, configuration }, commitPosition);
+  store(incarnation);
+  const details = `leadershipTermId=${latestTermId} commitPosition=${commitPosition} incarnationId=${incarnationText(incarnationId)}`;
   call.print(`Member ${own.id} has all that was committed up to: ${details}`);
   if (record.isRejoining) {
     call.print('This member was still catching up after a repair or after it had joined, so it may be far behind.');
   }
-  describeHistory(call, history);
+  describeIncarnation(call, incarnation);
   call.print(
     call.settings.isDryRun
       ? 'This was a dry run: nothing was changed.'

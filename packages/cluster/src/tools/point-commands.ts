@@ -23,13 +23,13 @@ const IDLE_MS = 20;
 export function listPoints(call: ClusterToolCall): number {
   const backup = existingBackup(call);
   for (const point of backup.points) {
-    const { id, history, log, snapshots } = point;
+    const { id, incarnation, log, snapshots } = point;
     const reach = backup.extended(point);
     const [time, fromTime, toTime] = [point.timeMs, point.startTimeMs, reach.timeMs].map(timeText);
     const isDamaged = !partsOf(point).every((part) => backup.parts.looksIntact(part));
     const length = restoredLength(point);
     const [fromPosition, logPosition, toPosition] = [log.startPosition, log.stopPosition, reach.log.stopPosition];
-    const head = `point=${id} time=${time} ${positionsText(point)} length=${length} history=${history}`;
+    const head = `point=${id} time=${time} ${positionsText(point)} length=${length} incarnation=${incarnation}`;
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
       point: id,
@@ -37,7 +37,7 @@ export function listPoints(call: ClusterToolCall): number {
       snapshotPosition: snapshots[0]?.logPosition ?? null,
       logPosition,
       length,
-      history,
+      incarnation,
     };
     const ranges = { fromTimeMs: point.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
     call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...info, ...ranges, isDamaged });

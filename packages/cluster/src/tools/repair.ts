@@ -4,7 +4,7 @@
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
-import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { type ByteRange, lengthOfRanges, partsOutside, rangesText } from '../files/byte-ranges.ts';
 import { readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
@@ -24,7 +24,7 @@ import type { FileSource } from '../recordings/file-sources.ts';
 import { mendFile } from '../recordings/mend-file.ts';
 import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { awaitMark, readMark } from './mark-files.ts';
-import { recordingsOf } from './stored-history.ts';
+import { recordingsOf } from './stored-log.ts';
 import { type ClusterToolCall, fail, fieldsText, runDiskTask } from './tool-call.ts';
 
 const SHOWN_SOURCE_COUNT = 3;
@@ -91,21 +91,22 @@ function* repairFile(
   if (left.length > 0) {
     const problem =
       problemsText(new Map(answers.slice(0, SHOWN_SOURCE_COUNT))) ||
-      'the backup has no copy that is sure to be of this history';
+      'the backup has no copy that is sure to be of this incarnation';
     const info = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
   return { mended, left };
 }
 
-/** First the restore points of the member's own history, and then all. */
+/** First the restore points of the member's own incarnation, and then all. */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
     throw new AeronError('INVALID_ARGUMENT', `no backup with files of a service was found: directory=${backup}`);
   }
-  const historyId = readCopies(files, directory).find((record) => record !== undefined)?.historyId ?? NO_HISTORY;
-  const own = sources.filter(({ history }) => history === historyText(historyId));
+  const incarnationId =
+    readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
+  const own = sources.filter(({ incarnation }) => incarnation === incarnationText(incarnationId));
   return [
     ...(own.length > 0 ? [{ pool: new SourcePool(clock, own), needsProof: false }] : []),
     ...(own.length < sources.length ? [{ pool: new SourcePool(clock, sources), needsProof: true }] : []),

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import { AeronError, EXIT_SUCCESS, syncNamesAbove } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
 import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
-import { awaitsHistory } from '../consensus/plan-start.ts';
+import { awaitsIncarnation } from '../consensus/plan-start.ts';
 import { REFUSALS, REMEDIES } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { readNewestCopy } from '../files/member-record.ts';
@@ -14,7 +14,7 @@ import { positionsText, type RestorePoint, timeText } from '../points/manifest.t
 import { DamagedPartError } from '../points/part-store.ts';
 import { PointReader } from '../points/read-point.ts';
 import { checkRoom, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
-import { describeHistory, type NewHistory, prepareHistory, replaceEntries } from './new-history.ts';
+import { describeIncarnation, type NewIncarnation, prepareIncarnation, replaceEntries } from './new-incarnation.ts';
 import { progressOf, runPointTask, withBackup } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
@@ -39,7 +39,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     const record = readNewestCopy(files, clusterDirectory);
     throw new AeronError(
       'FILE_ACCESS',
-      record !== undefined && awaitsHistory(record) && record.configuration === undefined
+      record !== undefined && awaitsIncarnation(record) && record.configuration === undefined
         ? `${REFUSALS.RESTORE_INCOMPLETE.problem}: path=${clusterDirectory}. ${REMEDIES.RESTORE_AGAIN}`
         : `restore needs empty directories: found=${existing}; move the old files away`,
     );
@@ -50,14 +50,14 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     const configuration = membersToRestore(call, point, args.slice(2));
     const old = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
     const isElsewhere = !configuration.members.some(({ endpoints }) => old.includes(endpoints));
-    const history = {
+    const incarnation = {
       sourceId: sourceIdOf(reader, configuration),
       configuration,
       isElsewhere,
       logPosition: reader.logPosition,
     };
     checkRoom(point, target);
-    await writeMember(call, open, target, history);
+    await writeMember(call, open, target, incarnation);
   }).catch((error) => {
     const advice = 'verify-backup names the points that are intact. Choose one with --point';
     throw error instanceof DamagedPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
@@ -83,7 +83,7 @@ async function writeMember(
   call: ClusterToolCall,
   { backup, point, reader }: OpenPoint,
   target: PointTarget,
-  history: NewHistory,
+  incarnation: NewIncarnation,
 ): Promise<void> {
   const { files, clusterDirectory } = target;
   const progress = progressOf(call);
@@ -97,7 +97,7 @@ async function writeMember(
     memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
-    prepareHistory(call, memberFiles, history, () =>
+    prepareIncarnation(call, memberFiles, incarnation, () =>
       replaceEntries(memberFiles, point.snapshots, reader.terms, recordingIds),
     );
   } catch (error) {
@@ -110,7 +110,7 @@ async function writeMember(
   }
   const details = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
   call.print(`member is restored: ${positionsText(point)} ${details}`);
-  describeHistory(call, history);
+  describeIncarnation(call, incarnation);
   call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
 }
 

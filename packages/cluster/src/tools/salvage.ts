@@ -21,10 +21,16 @@ import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/
 import { forgetRemoval } from '../files/removal-note.ts';
 import { originOf } from '../module/recovery/inspect-disk.ts';
 import { timeText } from '../points/manifest.ts';
-import { HistoryReader } from '../points/read-point.ts';
+import { SnapshotAndLogReader } from '../points/read-point.ts';
 import { whileStopped } from './mark-files.ts';
-import { describeHistory, historyOfOne, type NewHistory, prepareHistory, replaceEntries } from './new-history.ts';
-import { archiveDirectoryOf } from './stored-history.ts';
+import {
+  describeIncarnation,
+  incarnationOfOne,
+  type NewIncarnation,
+  prepareIncarnation,
+  replaceEntries,
+} from './new-incarnation.ts';
+import { archiveDirectoryOf } from './stored-log.ts';
 import { type ClusterToolCall, runDiskTask } from './tool-call.ts';
 
 /** For the catalog and the commit files. */
@@ -104,7 +110,7 @@ type Snapshot = RecordingLogEntry & { readonly recording: ArchivedRecording };
 /** What is kept. The reader has stopped at the end of the last intact entry. */
 interface Remains {
   readonly snapshots: readonly Snapshot[];
-  readonly reader: HistoryReader;
+  readonly reader: SnapshotAndLogReader;
 }
 
 export function salvage(call: ClusterToolCall): Promise<number> {
@@ -122,14 +128,14 @@ export function salvage(call: ClusterToolCall): Promise<number> {
     if (hasOthers && isWhole && record.repairCause === undefined) {
       refuse(`this member is intact, and its cluster has other voters: path=${directory}. ${REMEDIES.FORCE}`);
     }
-    const history = historyOfOne(call, { ...record, configuration }, remains.reader.logPosition);
+    const incarnation = incarnationOfOne(call, { ...record, configuration }, remains.reader.logPosition);
     describeRemains(call, wreck, remains, record.commitPosition);
-    describeHistory(call, history);
+    describeIncarnation(call, incarnation);
     if (settings.isDryRun) {
       print('This was a dry run: nothing was changed.');
       return EXIT_SUCCESS;
     }
-    store(call, wreck, remains, history, await runDiskTask(call, copyRemains(call, wreck, remains)));
+    store(call, wreck, remains, incarnation, await runDiskTask(call, copyRemains(call, wreck, remains)));
     print(
       `The member is salvaged. Start it${hasOthers ? `, and then each other member in turn. ${REMEDIES.JOIN}` : '.'}`,
     );
@@ -158,13 +164,13 @@ function newestIntactStart(wreck: Wreck): Remains {
   for (const set of snapshotSets(entries, serviceCount).reverse()) {
     try {
       const snapshots = set.map((entry) => wreck.verifiedSnapshotOf(entry));
-      return { snapshots, reader: new HistoryReader(snapshots) };
+      return { snapshots, reader: new SnapshotAndLogReader(snapshots) };
     } catch (error) {
       wreck.findings.add(`The snapshots at logPosition=${set[0].logPosition} are damaged: ${damageOf(error)}`);
     }
   }
   return log.startPosition === 0 && !entries.some(isSeed)
-    ? { snapshots: [], reader: new HistoryReader([]) }
+    ? { snapshots: [], reader: new SnapshotAndLogReader([]) }
     : refuseAll(wreck);
 }
 
@@ -240,13 +246,13 @@ function store(
   call: ClusterToolCall,
   wreck: Wreck,
   remains: Remains,
-  history: NewHistory,
+  incarnation: NewIncarnation,
   recordingIds: readonly number[],
 ): void {
   const { directory, platform, print } = call;
   const files = new MemberFiles(platform, directory, { canRepair: true, onError: (error) => print(error.message) });
   const changes = {
-    commitPosition: history.logPosition,
+    commitPosition: incarnation.logPosition,
     lostSnapshotPosition: undefined,
     logOrigin: undefined,
     divergence: undefined,
@@ -255,10 +261,10 @@ function store(
   };
   try {
     forgetRemoval(platform.files, directory);
-    prepareHistory(
+    prepareIncarnation(
       call,
       files,
-      history,
+      incarnation,
       () => replaceEntries(files, remains.snapshots, remains.reader.terms, recordingIds),
       changes,
     );

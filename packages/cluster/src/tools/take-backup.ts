@@ -148,8 +148,8 @@ class BackupRun {
     try {
       const point = await this.#run(taker, taker.takeFirst(order));
       [this.#hasPoint, this.#outage] = [true, undefined];
-      if (before !== undefined && before.history !== point.history) {
-        const details = `history=${point.history} earlierHistory=${before.history}`;
+      if (before !== undefined && before.incarnation !== point.incarnation) {
+        const details = `incarnation=${point.incarnation} earlierIncarnation=${before.incarnation}`;
         call.print(`the earlier points are from another cluster, or from before a restore: ${details}`);
       }
       if (follows) {

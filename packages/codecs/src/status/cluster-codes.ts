@@ -18,7 +18,7 @@ export const MEMBER_COUNTERS = {
   LEADERSHIP_TERM_ID: { typeId: 239 },
   CLUSTER_SESSION: { typeId: 241 },
   PROBLEMS: { typeId: 10_230 },
-  HISTORY_ID: { typeId: 10_233 },
+  INCARNATION_ID: { typeId: 10_233 },
 };
 
 /** Precedes the reasons in the label of a PROBLEMS counter. */

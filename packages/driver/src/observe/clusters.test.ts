@@ -33,12 +33,17 @@ it.each<[Partial<ConsumerState>, string, string[]]>([
 });
 
 it.each<[string, (string | null)[], number[], string[][]]>([
-  ['their history ids', ['a', 'b', 'a'], [0, 1, 2], [['d0', 'd2'], ['d1']]],
-  ['their cluster id, without history ids', [null, null], [0, 1], [['d0', 'd1']]],
-  ['nothing, if two without a history id have one member id', [null, null, null], [0, 1, 0], [['d0'], ['d1'], ['d2']]],
-])('groups members by %s', (_, historyIds, memberIds, expected) => {
-  const drivers = historyIds.map((historyId, index) => {
-    const members = [{ clusterId: 0, historyId, memberId: memberIds[index] }];
+  ['their incarnation ids', ['a', 'b', 'a'], [0, 1, 2], [['d0', 'd2'], ['d1']]],
+  ['their cluster id, without incarnation ids', [null, null], [0, 1], [['d0', 'd1']]],
+  [
+    'nothing, if two without an incarnation id have one member id',
+    [null, null, null],
+    [0, 1, 0],
+    [['d0'], ['d1'], ['d2']],
+  ],
+])('groups members by %s', (_, incarnationIds, memberIds, expected) => {
+  const drivers = incarnationIds.map((incarnationId, index) => {
+    const members = [{ clusterId: 0, incarnationId, memberId: memberIds[index] }];
     return { id: `d${index}`, status: 'running', members } as unknown as DriverState;
   });
   expect(clustersOf(drivers).map(({ nodes }) => nodes.map(({ driver }) => driver.id))).toEqual(expected);

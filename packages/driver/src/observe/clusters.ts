@@ -24,12 +24,12 @@ export interface Cluster {
 }
 
 /**
- * Most clusters have the cluster id 0, so the history id tells them apart. The members of the reference have none. If
- * two of those have the same member id, nothing says which belong together, and each is shown alone.
+ * Most clusters have the cluster id 0, so the incarnation id tells them apart. The members of the reference have none.
+ * If two of those have the same member id, nothing says which belong together, and each is shown alone.
  */
 export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
-  return [...groupBy(all, ({ member }) => [member.clusterId, member.historyId ?? []].flat().join('-'))]
+  return [...groupBy(all, ({ member }) => [member.clusterId, member.incarnationId ?? []].flat().join('-'))]
     .flatMap(([key, nodes]) => {
       const ids = nodes.flatMap(({ driver, member }) => (driver.status === 'running' ? (member.memberId ?? []) : []));
       const isAmbiguous = !key.includes('-') && new Set(ids).size < ids.length;
@@ -53,7 +53,7 @@ function witnessOf(nodes: readonly ClusterNode[]): ClusterNode | undefined {
     .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
-/** The cluster id, and the history id if there is one. */
+/** The cluster id, and the incarnation id if there is one. */
 export function clusterText(key: string): string {
   return `Cluster ${key.replace(/-(.*)/, ' ($1)')}`;
 }

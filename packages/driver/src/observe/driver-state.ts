@@ -109,7 +109,7 @@ export interface ArchiveState {
 export interface MemberState {
   readonly clusterId: number;
   /** The same for all members of one cluster. Null for the reference, and until a new member has joined. */
-  readonly historyId: string | null;
+  readonly incarnationId: string | null;
   readonly memberId: number | null;
   readonly role: string;
   readonly moduleState: string;

@@ -35,11 +35,11 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
       const one = (type: CounterType) => all(type)[0]?.value ?? 0;
       const electionState = ELECTION_STATE_NAMES[one(MEMBER_COUNTERS.ELECTION_STATE)] ?? 'UNKNOWN';
       const commitPosition = one(MEMBER_COUNTERS.COMMIT_POSITION);
-      const historyId = one(MEMBER_COUNTERS.HISTORY_ID);
+      const incarnationId = one(MEMBER_COUNTERS.INCARNATION_ID);
       const appendPosition = appendPositionOf(sample, streams, state.ownerId);
       return {
         clusterId,
-        historyId: historyId > 0 ? historyId.toString(16).padStart(12, '0') : null,
+        incarnationId: incarnationId > 0 ? incarnationId.toString(16).padStart(12, '0') : null,
         memberId: memberIdOf(sample, clusterId, state.ownerId),
         role: ROLE_NAMES[one(MEMBER_COUNTERS.CLUSTER_NODE_ROLE)] ?? 'UNKNOWN',
         moduleState: MODULE_STATE_NAMES[state.value] ?? 'UNKNOWN',

@@ -16,7 +16,7 @@ import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } fr
 import { CallError } from '../wire/call-error.ts';
 import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 
-const HISTORY_ID = Symbol('historyId');
+const INCARNATION_ID = Symbol('incarnationId');
 
 /** The functions for commands or queries. Each rejects with a `CallError`. */
 export type CallFunctions<Handlers, Options> = {
@@ -136,15 +136,15 @@ export async function createClient<S extends Shape>(
       calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
     setLimit: (name: string, length: Size | null, options?: CallOptions) => setLimit(calls, name, length, options),
     ...(isStandby && standbyMembers(rules, calls, host)),
-    [HISTORY_ID]: () => transport.historyId(),
+    [INCARNATION_ID]: () => transport.incarnationId(),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
 /** Two clients with the same id are connected to the same cluster. */
-export function historyIdOf(client: object): string | undefined {
-  return (client as { [HISTORY_ID]?(): string | undefined })[HISTORY_ID]?.();
+export function incarnationIdOf(client: object): string | undefined {
+  return (client as { [INCARNATION_ID]?(): string | undefined })[INCARNATION_ID]?.();
 }
 
 /** @throws CallError. */

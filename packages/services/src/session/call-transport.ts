@@ -17,15 +17,15 @@ export interface CallTransport {
   readonly batchLength: number;
   /** The longest request that reaches the log, in bytes. Undefined while the cluster has not told it. */
   maxRequestLength(): number | undefined;
-  /** The id of the cluster's history. It changes when the cluster is restored or founded anew. */
-  historyId(): string | undefined;
+  /** The id of the cluster's incarnation. It changes when the cluster is restored or founded anew. */
+  incarnationId(): string | undefined;
   /** The client calls this once, before its first request. */
   useEnvelope(envelope: Envelope): void;
   /**
    * Sends requests in the order of the calls, and sends a repeatable one again after a failover.
    *
    * @returns the answer that the envelope has unpacked for this id.
-   * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED,
+   * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED,
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer>;

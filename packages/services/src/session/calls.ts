@@ -92,7 +92,7 @@ export interface CommandOptions extends CallOptions {
 }
 
 /** The options of a request that does no harm if it is handled twice. */
-export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'isLongPoll'> {}
+export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesIncarnation' | 'isLongPoll'> {}
 
 /** The service gives the id. The secret keeps other clients from using it. */
 export interface Registration {
@@ -109,8 +109,8 @@ export class Calls {
   /** The last command that was made behind a long queue. */
   #behindUntilId = -1;
   #registration: Registration | undefined;
-  /** The history that has given the client its id. */
-  #registrationHistoryId: string | undefined;
+  /** The incarnation that has given the client its id. */
+  #registrationIncarnationId: string | undefined;
   #isRegistering = false;
   /** The calls that wait for a registration, oldest first. */
   readonly #unregistered = new Set<(registration: Registration) => void>();
@@ -126,7 +126,7 @@ export class Calls {
    * of a command that was sent twice would leave the outcome unknown.
    */
   get registration(): Registration | undefined {
-    return this.#registrationHistoryId === this.#transport.historyId() ? this.#registration : undefined;
+    return this.#registrationIncarnationId === this.#transport.incarnationId() ? this.#registration : undefined;
   }
 
   /** Gets an id that outlives sessions. The calls that wait for it go on in the order in which they came. */
@@ -151,7 +151,7 @@ export class Calls {
     this.#isRegistering = true;
     try {
       const registration = this.registration ?? (await this.#hello(wait()));
-      const historyId = this.#transport.historyId();
+      const incarnationId = this.#transport.incarnationId();
       // The registration stays unknown until all have gone on, or a call from a microtask in between would pass them.
       while (this.#unregistered.size > 0) {
         this.#unregistered.forEach((resolve) => void resolve(registration));
@@ -159,7 +159,7 @@ export class Calls {
         await Promise.resolve();
       }
       this.#registration = registration;
-      this.#registrationHistoryId = historyId;
+      this.#registrationIncarnationId = incarnationId;
     } finally {
       this.#isRegistering = false;
     }
@@ -295,7 +295,7 @@ export class Calls {
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
   async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesHistory = false, isLongPoll = false } = options;
+    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesIncarnation = false, isLongPoll = false } = options;
     const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     const id = this.#nextId++;
     const request = build(id);
@@ -310,7 +310,7 @@ export class Calls {
       isQuery,
       onSent: undefined,
       itemLength: 0,
-      outlivesHistory,
+      outlivesIncarnation,
       isLongPoll,
     };
     const answered = this.#transport.request<Outcome | Bytes>(bytes, id, limits);
@@ -370,7 +370,7 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
     CLOSED: 'CLOSED',
     AUTHENTICATION_REJECTED: 'UNAUTHENTICATED',
     CLUSTER_SESSION_LOST: 'SESSION_LOST',
-    CLUSTER_HISTORY_CHANGED: 'HISTORY_CHANGED',
+    CLUSTER_INCARNATION_CHANGED: 'INCARNATION_CHANGED',
     CLUSTER_NOT_STANDBY: 'NOT_STANDBY',
   };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];

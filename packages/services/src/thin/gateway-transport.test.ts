@@ -15,7 +15,7 @@ import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 
 const EXPIRED: ControlFrame = { type: 'refused', code: 'UNAUTHENTICATED', message: 'expired' };
-const READY: Ready = { type: 'ready', round: 1, isNewSession: true, historyId: 'h', maxRequestLength: 20_000 };
+const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestLength: 20_000 };
 
 class Scene {
   nowMs = 0;
@@ -167,17 +167,17 @@ it('a blocked event loop ends neither the connection nor a call whose answer has
   expect(scene.attemptsMs).toHaveLength(1);
 });
 
-it('another history gets no call that was made for the old one', async () => {
+it('another incarnation gets no call that was made for the old one', async () => {
   const { command } = await scene.connect();
   const sent = command('a');
   await scene.pass();
   scene.drop();
   const unsent = command('b');
-  scene.replies.open = [{ ...READY, historyId: 'restored' }];
+  scene.replies.open = [{ ...READY, incarnationId: 'restored' }];
   await scene.pass(100);
-  expect([await sent, await unsent]).toEqual(['HISTORY_CHANGED unknown', 'HISTORY_CHANGED not-applied']);
+  expect([await sent, await unsent]).toEqual(['INCARNATION_CHANGED unknown', 'INCARNATION_CHANGED not-applied']);
   expect(scene.got).toEqual(['a', 'open', 'begin 1']);
-  expect(scene.reports).toEqual([expect.stringContaining('historyId=restored lastHistoryId=h')]);
+  expect(scene.reports).toEqual([expect.stringContaining('incarnationId=restored lastIncarnationId=h')]);
 });
 
 it('requests wait while the socket is full, and one that is too long is never sent', async () => {

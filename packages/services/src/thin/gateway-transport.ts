@@ -5,7 +5,7 @@ import {
   type Bytes,
   DeadlineTimer,
   type Envelope,
-  historyChangedError,
+  incarnationChangedError,
   NS_PER_MS,
   onAbort,
   PendingRequests,
@@ -124,8 +124,8 @@ class GatewayTransport implements CallTransport {
     return this.#lastReady && Math.min(this.#lastReady.maxRequestLength, MAX_MESSAGE_LENGTH);
   }
 
-  historyId(): string | undefined {
-    return this.#lastReady?.historyId ?? undefined;
+  incarnationId(): string | undefined {
+    return this.#lastReady?.incarnationId ?? undefined;
   }
 
   useEnvelope(envelope: Envelope): void {
@@ -198,17 +198,17 @@ class GatewayTransport implements CallTransport {
   }
 
   #onReady(ready: Ready): void {
-    const lastHistoryId = this.historyId();
+    const lastIncarnationId = this.incarnationId();
     this.#endRound();
     if (ready.isNewSession) {
       this.#endSession(this.#obstacle ?? new AeronError('CLUSTER', 'the gateway has opened another session'), false);
     }
     this.#requests.repeat();
     this.#lastReady = ready;
-    const isRestored = lastHistoryId !== undefined && lastHistoryId !== this.historyId();
-    const restoreError = isRestored ? historyChangedError(this.historyId(), lastHistoryId) : undefined;
+    const isRestored = lastIncarnationId !== undefined && lastIncarnationId !== this.incarnationId();
+    const restoreError = isRestored ? incarnationChangedError(this.incarnationId(), lastIncarnationId) : undefined;
     if (restoreError !== undefined) {
-      this.#requests.onHistoryChanged(restoreError);
+      this.#requests.onIncarnationChanged(restoreError);
     }
     this.#link.send({ type: 'begin', round: ready.round });
     this.#isInRound = true;

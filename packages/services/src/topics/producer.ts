@@ -210,8 +210,8 @@ export class Producer {
     for (const { reject } of batch.entries) {
       reject(error);
     }
-    // The batches that wait would each take as long to fail, or were meant for the history that has ended.
-    if (hasCode(error, 'TIMEOUT') || hasCode(error, 'HISTORY_CHANGED')) {
+    // The batches that wait would each take as long to fail, or were meant for the incarnation that has ended.
+    if (hasCode(error, 'TIMEOUT') || hasCode(error, 'INCARNATION_CHANGED')) {
       this.#failQueue(error);
     }
   }

@@ -132,7 +132,7 @@ export class Cursor {
       } catch (error) {
         // After a restore, the service tells by the fingerprint whether it has all that this loop has seen.
         const isRestored =
-          this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_HISTORY_CHANGED');
+          this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
         if (!(isRestored || (hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset))) {
           throw error;
         }
@@ -145,14 +145,14 @@ export class Cursor {
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const input = { topic, from, maxLength: link.readLength, only: this.#plan.only, reader, ...this.#holder };
-    // An offset alone would be taken on trust in the next history.
+    // An offset alone would be taken on trust in the next incarnation.
     const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
       // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
       isLongPoll: true,
-      outlivesHistory: reader === null && isPortable,
+      outlivesIncarnation: reader === null && isPortable,
     });
   }
 
@@ -238,7 +238,7 @@ class Tenure {
   #ending: Promise<void> | undefined;
   readonly #source: Source;
   readonly #consumer: string;
-  readonly #checkHistory: () => void;
+  readonly #checkIncarnation: () => void;
 
   constructor(
     source: Source,
@@ -248,7 +248,7 @@ class Tenure {
   ) {
     this.#source = source;
     this.#consumer = consumer;
-    this.#checkHistory = check;
+    this.#checkIncarnation = check;
     this.epoch = acquired.epoch;
     this.#offset = acquired.offset;
     this.#storedOffset = acquired.offset;
@@ -305,7 +305,9 @@ class Tenure {
     this.#ending ??= this.#commit(true).catch((error) => {
       // The name is no longer ours, or the cluster frees it with the session.
       if (
-        !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'HISTORY_CHANGED', 'CLOSED'].includes(error.code)
+        !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'INCARNATION_CHANGED', 'CLOSED'].includes(
+          error.code,
+        )
       ) {
         this.#source.link.report(error);
       }
@@ -332,7 +334,7 @@ class Tenure {
       if (this.#ending !== undefined && !isLast) {
         return;
       }
-      this.#checkHistory();
+      this.#checkIncarnation();
       const offset = this.#offset;
       const sentMs = link.nowMs();
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
@@ -358,12 +360,12 @@ async function acquire(
   source: Source,
   consumer: string,
   { from, signal, instance }: ConsumePlan & { readonly instance: number },
-  checkHistory: () => void,
+  checkIncarnation: () => void,
 ) {
   const { link, topic } = source;
   for (;;) {
     signal?.throwIfAborted();
-    checkHistory();
+    checkIncarnation();
     const sentMs = link.nowMs();
     // The command goes on after the signal, because a name that it gets must be given back.
     const asking = link
@@ -376,7 +378,7 @@ async function acquire(
       )
       .then(
         (acquired) =>
-          acquired && { ...acquired, tenure: new Tenure(source, consumer, { ...acquired, sentMs }, checkHistory) },
+          acquired && { ...acquired, tenure: new Tenure(source, consumer, { ...acquired, sentMs }, checkIncarnation) },
       );
     const acquired = await untilAborted(asking, signal, (late) => late?.tenure.end());
     if (acquired !== null) {
@@ -435,13 +437,13 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
 ): AsyncGenerator<Item, void> {
   const { link, topic } = source;
   const { signal } = plan;
-  const checkHistory = link.watchHistory(topic, consumer);
+  const checkIncarnation = link.watchIncarnation(topic, consumer);
   const instance = link.host.randomInt32() >>> 0;
   while (!link.isClosing) {
     let tenure: Tenure | undefined;
     let cursor: Cursor | undefined;
     try {
-      const acquired = await acquire(source, consumer, { ...plan, instance }, checkHistory);
+      const acquired = await acquire(source, consumer, { ...plan, instance }, checkIncarnation);
       tenure = acquired.tenure;
       if (acquired.lost !== null && plan.checkpoint === undefined) {
         const details = `topic=${topic} consumer=${consumer} offset=${acquired.offset} reason=lost`;
@@ -469,11 +471,11 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           tenure.onDone(offset + 1);
         }
         tenure.onDone(nextOffset);
-        checkHistory();
+        checkIncarnation();
       }
     } catch (error) {
       if (!signal?.aborted) {
-        checkHistory();
+        checkIncarnation();
       }
       // Only an instance that an operator has evicted is fenced before it has the name.
       if (!hasCode(error, 'FENCED') || tenure === undefined) {

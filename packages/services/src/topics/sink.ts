@@ -22,7 +22,7 @@ const MAX_WAIT_MS = 10_000;
 /** These are a part of normal operation. */
 const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
 /** These say nothing against the message, so the sink warns, and tries again. */
-const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'HISTORY_CHANGED', 'CLIENT_FORGOTTEN'];
+const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_FORGOTTEN'];
 /** After these, the name is no longer ours, or the cluster frees it with the session. */
 const RELEASED_CODES = [
   ...PASSING_CODES,
@@ -142,7 +142,7 @@ class Sink {
         .finally(() => link.stop(reader));
     }
     // A restored cluster can know this epoch, and have other messages at the offsets that this instance has read.
-    const checkHistory = link.watchHistory(topic, consumer);
+    const checkIncarnation = link.watchIncarnation(topic, consumer);
     const { epoch, isNew } = acquired;
     let { offset } = acquired;
     // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
@@ -153,12 +153,12 @@ class Sink {
         const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a sink has ended');
         for (; messages.length > 0; count = Math.min(2 * count, MAX_WINDOW_COUNT)) {
           signal.throwIfAborted();
-          checkHistory();
+          checkIncarnation();
           offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
         }
         // An operator has given up the messages in between.
         if (nextOffset > offset) {
-          checkHistory();
+          checkIncarnation();
           offset = nextOffset;
           await link.command('aeron.commit', { ...this.#named, epoch, offset, isLast: false }, PATIENT);
         }
@@ -231,7 +231,7 @@ class Sink {
       this.#warnedCode = error.code;
       const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
       // The advice in the text of that error is for loops that end.
-      const reason = error.code === 'HISTORY_CHANGED' ? 'the cluster was restored' : error.message;
+      const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#warn(`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
     }
     let cancel = (): void => undefined;

@@ -55,7 +55,7 @@ const FUTURE_SLACK_MS = 1000;
 
 /**
  * A place in a topic: its oldest message, its end, the first message at or after a time, an offset, or the `checkpoint`
- * of the message before it. An offset is one of the present history, so store checkpoints instead.
+ * of the message before it. An offset is one of the present incarnation, so store checkpoints instead.
  */
 export type Position = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
 
@@ -266,21 +266,22 @@ export class TopicLink {
   }
 
   /**
-   * A named consumer is part of a history. After a restore it is back at an older message, which its loop must not
+   * A named consumer is part of an incarnation. After a restore it is back at an older message, which its loop must not
    * hide.
    *
-   * @returns a function that throws a CallError HISTORY_CHANGED if the client has gone to another history since.
+   * @returns a function that throws a CallError INCARNATION_CHANGED if the client has gone to another incarnation
+   * since.
    */
-  watchHistory(topic: string, consumer: string): () => void {
-    const first = this.#transport.historyId();
+  watchIncarnation(topic: string, consumer: string): () => void {
+    const first = this.#transport.incarnationId();
     return () => {
-      const historyId = this.#transport.historyId();
-      if (historyId !== first && first !== undefined) {
-        const details = `topic=${topic} consumer=${consumer} historyId=${historyId}`;
+      const incarnationId = this.#transport.incarnationId();
+      if (incarnationId !== first && first !== undefined) {
+        const details = `topic=${topic} consumer=${consumer} incarnationId=${incarnationId}`;
         const advice =
           'To go on at the position that the cluster has now, which may repeat messages, run the consumer again';
         const text = `the cluster was restored or founded anew: ${details}. ${advice}`;
-        throw new CallError('HISTORY_CHANGED', text, { outcome: 'not-applied' });
+        throw new CallError('INCARNATION_CHANGED', text, { outcome: 'not-applied' });
       }
     };
   }

@@ -114,7 +114,8 @@ export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unk
 
 /**
  * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client
- * is closed. They throw MESSAGES_GONE if retention has deleted their next message, and HISTORY_CHANGED after a restore.
+ * is closed. They throw MESSAGES_GONE if retention has deleted their next message, and INCARNATION_CHANGED after a
+ * restore.
  */
 export interface ReadableTopic<Body> {
   readonly name: string;

@@ -66,7 +66,7 @@ export class WorkerLink {
   readonly #listener: WorkerListener;
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
-  readonly #checkHistory: () => void;
+  readonly #checkIncarnation: () => void;
   readonly #stopping = new AbortController();
   readonly #done: IdList = [];
   readonly #returned: IdList = [];
@@ -80,14 +80,14 @@ export class WorkerLink {
   #maxLength = WITHOUT_END;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(source: Source, plan: Membership, listener: WorkerListener, checkHistory: () => void) {
+  constructor(source: Source, plan: Membership, listener: WorkerListener, checkIncarnation: () => void) {
     const { host } = source.link;
     this.#source = source;
     this.#plan = plan;
     this.#listener = listener;
     this.#named = { topic: source.topic, consumer: plan.consumer };
     this.#instance = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0);
-    this.#checkHistory = checkHistory;
+    this.#checkIncarnation = checkIncarnation;
   }
 
   get hasReport(): boolean {
@@ -112,7 +112,7 @@ export class WorkerLink {
       this.#isOpen = true;
       void this.take();
       while (!signal.aborted) {
-        this.#checkHistory();
+        this.#checkIncarnation();
         this.#reader = link.nextReader();
         const knowsLimit = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
         const input = { ...member, received: this.#received, knowsLimit, reader: this.#reader };
@@ -126,7 +126,7 @@ export class WorkerLink {
           link.warn(`newer messages wait, because those that wait already have reached a limit: ${details}`);
         }
         if (isUnknown) {
-          this.#checkHistory();
+          this.#checkIncarnation();
           await link.tell('aeron.join', { ...joining, from: null }, () => !signal.aborted);
         }
         if (leased === null) {
@@ -244,7 +244,7 @@ export class WorkerLink {
     }
     this.pendingCount++;
     try {
-      this.#checkHistory();
+      this.#checkIncarnation();
       await call();
     } catch (error) {
       this.close();

@@ -52,7 +52,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   readonly #source: Source;
   readonly #plan: WorkPlan;
   readonly #calls: WorkerLink;
-  readonly #checkHistory: () => void;
+  readonly #checkIncarnation: () => void;
   /** The messages from `#next` on can begin. */
   #queue: Holding[] = [];
   #next = 0;
@@ -82,8 +82,8 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#source = source;
     this.#plan = plan;
     this.outputOf = plan.outputOf;
-    this.#checkHistory = source.link.watchHistory(source.topic, plan.consumer);
-    this.#calls = new WorkerLink(source, plan, this, this.#checkHistory);
+    this.#checkIncarnation = source.link.watchIncarnation(source.topic, plan.consumer);
+    this.#calls = new WorkerLink(source, plan, this, this.#checkIncarnation);
   }
 
   async run(): Promise<void> {
@@ -120,7 +120,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#timer?.cancel();
     this.#cancelReport?.();
     if (this.#failure !== undefined && !hasCode(this.#failure.error, 'CLOSED')) {
-      this.#checkHistory();
+      this.#checkIncarnation();
       throw this.#failure.error;
     }
   }
@@ -367,7 +367,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   #onRefused(holding: Holding, error: CallError): void {
-    if (hasCode(error, 'CLOSED') || hasCode(error, 'HISTORY_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
+    if (hasCode(error, 'CLOSED') || hasCode(error, 'INCARNATION_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
     // These two would come at each attempt. All others end when somebody makes room, or mends the rights.

@@ -9,7 +9,7 @@ import {
   damageAdvice,
   differencesOf,
   EVERY_CALLER,
-  historyIdOf,
+  incarnationIdOf,
 } from '@aeron/services/internal';
 import type { ConsumerInfo, Message, Position, Schema, Topic, TopicInfo, TopicServerCalls } from '@aeron/typed';
 import { copyTopic } from './copy-topic.ts';
@@ -139,7 +139,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Appends the messages of a topic on another server, such as a restored one. The source may be a URL, which gets the same token. A second run goes on after the first.',
     async run(call, sourcePeers, name, newName = name) {
       await using source = await call.connectTo(sourcePeers.split(','));
-      if (name === newName && historyIdOf(source) === historyIdOf(call.client)) {
+      if (name === newName && incarnationIdOf(source) === incarnationIdOf(call.client)) {
         throw new ConfigurationError(
           `the source is the server in --peers, so the copy needs a new name: topic=${name}`,
         );

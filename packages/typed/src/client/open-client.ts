@@ -86,7 +86,7 @@ export function transportOf(
     isStandby: settings.readsStandby,
     batchLength,
     maxRequestLength: () => hooks.maxMessageLength,
-    historyId: () => cluster.historyId,
+    incarnationId: () => cluster.incarnationId,
     useEnvelope: (envelope) => hooks.useEnvelope(envelope),
     request: hooks.addRequest,
     hasItem: hooks.hasItem.bind(hooks),

@@ -44,8 +44,8 @@ export class GatewayUpstream implements Upstream {
     return state === 'AWAIT_NEW_LEADER' ? 'the gateway has lost the leader, and waits for a new one' : undefined;
   }
 
-  get historyId(): string | undefined {
-    return this.#client?.historyId;
+  get incarnationId(): string | undefined {
+    return this.#client?.incarnationId;
   }
 
   get maxRequestLength(): number {
@@ -91,7 +91,7 @@ export class GatewayUpstream implements Upstream {
       this.#cause = message;
     });
     client.on('connectError', (error) => this.#onFailure(error));
-    client.on('historyChanged', () => undefined); // each client learns of it with its next round
+    client.on('incarnationChanged', () => undefined); // each client learns of it with its next round
     client.on('leaderChanged', () => this.#onLeader(client));
     client.on('sessionRestored', () => this.#onLeader(client));
     this.#onLeader(client);

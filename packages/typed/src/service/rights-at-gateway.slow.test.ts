@@ -42,7 +42,7 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
     soon(() => listener.onLeader(0, true));
     return {
       obstacle: undefined,
-      historyId: 'a',
+      incarnationId: 'a',
       maxRequestLength: 100_000,
       openSession: (connectionId) => soon(() => listener.onOpened(connectionId, 1)),
       closeSession: () => true,

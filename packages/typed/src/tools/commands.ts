@@ -18,7 +18,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   compare: {
     group: 'Look inside a typed service',
     usage: '<new-service> [deployed-service]',
-    doc: 'Replays the history of a typed service with new code, and names the first difference.',
+    doc: 'Replays the stored log of a typed service with new code, and names the first difference.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
     takesPoints: true,
     run: compare,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows.
+ * `compare`: whether new code gives the results of a real log, and whether its migrations work on the real rows.
  */
 
 import type { Cluster } from '@aeron/cluster';
-import { type ClusterToolCall, fail, StoredHistory, toPositionOf } from '@aeron/cluster/tool';
+import { type ClusterToolCall, fail, StoredLog, toPositionOf } from '@aeron/cluster/tool';
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { failureText, type Rules, versionsOf } from '@aeron/services/internal';
 import { Replies } from '../machine/replies.ts';
@@ -16,14 +16,14 @@ import type { TypedToolCall } from './tool-call.ts';
 export async function compare(call: TypedToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
   const rules = await importRules(call, newPath);
   const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
-  const history = new StoredHistory(call);
-  const start = history.startFor(call.settings.fromPosition ?? history.starts[0]?.logPosition ?? 0);
-  const evidence = new Evidence(call.platform.files, history, start);
+  const storedLog = new StoredLog(call);
+  const start = storedLog.startFor(call.settings.fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
+  const evidence = new Evidence(call.platform.files, storedLog, start);
   return withServices(call, async (startService) => {
     const service = await startService(rules, start);
     const deployed = deployedRules && (await startService(deployedRules, start));
     let [callCount, lastCallPosition] = [0, 0];
-    for (const entry of history.entries(start.logPosition, toPositionOf(call))) {
+    for (const entry of storedLog.entries(start.logPosition, toPositionOf(call))) {
       const { resultHash } = service.state.scalars;
       const calls = await service.apply(entry);
       const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
@@ -49,7 +49,7 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
     }
     const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
     if (callCount === 0) {
-      const advice = 'Use a history with commands, or widen --from and --to';
+      const advice = 'Use a log with commands, or widen --from and --to';
       return fail(call, `there are no calls to compare: ${range}. ${advice}`);
     }
     call.print(`no difference: calls=${callCount} ${range}`);

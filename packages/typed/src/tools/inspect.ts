@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
 
-import { type ClusterToolCall, type HistoryStart, StoredHistory, toPositionOf } from '@aeron/cluster/tool';
+import { type ClusterToolCall, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files } from '@aeron/core/internal';
 import { failureText } from '@aeron/services/internal';
 import { readSections } from '../machine/sections.ts';
@@ -20,10 +20,10 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
     throw new ConfigurationError(`tables are shown at one position, which --to names: --from=${fromPosition}`);
   }
   const rules = await importRules(call, path);
-  const history = new StoredHistory(call);
-  const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
-  const start = history.startFor(Math.min(from, toPosition));
-  const evidence = new Evidence(call.platform.files, history, start);
+  const storedLog = new StoredLog(call);
+  const from = subject === 'tables' ? toPosition : (fromPosition ?? storedLog.starts[0]?.logPosition ?? 0);
+  const start = storedLog.startFor(Math.min(from, toPosition));
+  const evidence = new Evidence(call.platform.files, storedLog, start);
   return withServices(call, async (startService) => {
     const service = await startService(rules, start);
     let shownPosition: number | undefined;
@@ -34,7 +34,7 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
       return service.cluster.logPosition;
     };
     // It goes on behind the last position, up to the next hash that shows whether this is the right code.
-    for (const entry of history.entries(start.logPosition)) {
+    for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
       if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
         break;
@@ -138,7 +138,7 @@ export function jsonOf(value: unknown): string {
 export interface Contradiction {
   readonly text: string;
   /** The snapshot that has other results, if it was one. */
-  readonly snapshot: HistoryStart | undefined;
+  readonly snapshot: ReplayStart | undefined;
 }
 
 export class Evidence {
@@ -146,9 +146,9 @@ export class Evidence {
   confirmedPosition: number;
   /** The hash of the results that the member has stored last. A backup has none. */
   readonly #recorded: ReturnType<typeof newestRecord>;
-  readonly #snapshots: ReadonlyMap<number, HistoryStart>;
+  readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 
-  constructor(files: Files, { clusterDirectory, starts }: StoredHistory, start: HistoryStart) {
+  constructor(files: Files, { clusterDirectory, starts }: StoredLog, start: ReplayStart) {
     this.confirmedPosition = start.logPosition;
     const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
     this.#recorded =
@@ -174,7 +174,7 @@ export class Evidence {
 }
 
 /** The scalars come first, so the rest of the snapshot is not read. */
-async function resultHashOf({ readSnapshot }: HistoryStart): Promise<number | undefined> {
+async function resultHashOf({ readSnapshot }: ReplayStart): Promise<number | undefined> {
   let hash: number | undefined;
   const found = new Error('the hash is found');
   await readSections(readSnapshot?.().body ?? [], () => (name: string, value: number) => {

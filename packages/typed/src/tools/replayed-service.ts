@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A typed service that applies a stored history, without a driver, an archive or other members. See ADR 202. */
+/** A typed service that applies a stored log, without a driver, an archive or other members. See ADR 202. */
 import type { StoredMessage } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import type { Cluster } from '@aeron/cluster';
@@ -11,11 +11,11 @@ import {
   type ClusterToolCall,
   containerSettings,
   enumNames,
-  type HistoryStart,
   importService,
   type ListedFile,
   parseFileList,
   ReplayedFiles,
+  type ReplayStart,
   type SessionEgress,
   scratchDirectoryOf,
   serviceModuleOf,
@@ -80,12 +80,12 @@ function follows(rules: Rules, other: Rules): boolean {
 /** Gives `act` a function that starts services, and deletes their files afterwards. */
 export async function withServices<Result>(
   call: ClusterToolCall,
-  act: (start: (rules: Rules, at: HistoryStart) => Promise<ReplayedService>) => Promise<Result>,
+  act: (start: (rules: Rules, at: ReplayStart) => Promise<ReplayedService>) => Promise<Result>,
 ): Promise<Result> {
   const { files } = call.platform;
   const scratch = scratchDirectoryOf(call);
   const services: ReplayedService[] = [];
-  const start = (rules: Rules, at: HistoryStart): Promise<ReplayedService> => {
+  const start = (rules: Rules, at: ReplayStart): Promise<ReplayedService> => {
     const service = new ReplayedService(call, `${scratch}/${services.length}`);
     services.push(service);
     return service.start(rules, at);
@@ -167,7 +167,7 @@ export class ReplayedService {
   }
 
   /** @throws AgentTerminationError if the code lacks the version of the snapshot. */
-  async start(newest: Rules, { logPosition, time, readSnapshot }: HistoryStart): Promise<this> {
+  async start(newest: Rules, { logPosition, time, readSnapshot }: ReplayStart): Promise<this> {
     const { cluster, state } = this;
     Object.assign(cluster, { logPosition, time });
     if (readSnapshot !== undefined) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes samples and keeps their history. Requests cause samples. Without requests, a slow timer does. */
+/** Takes samples and keeps them as time series. Requests cause samples. Without requests, a slow timer does. */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { clustersOf, type DriverState } from '@aeron/driver/findings';
 import type { MachineObserver } from '@aeron/driver/observe';
@@ -27,7 +27,7 @@ export class Monitor {
   readonly #platform: MonitorPlatform;
   readonly #observer: MachineObserver;
   readonly #remotes: readonly RemoteView[];
-  readonly #history = new History();
+  readonly #timeSeries = new TimeSeries();
   readonly #timeline = new Timeline();
   #local: readonly DriverState[] = [];
   #timeMs = 0;
@@ -61,7 +61,7 @@ export class Monitor {
       timeMs: this.#timeMs,
       drivers: this.#drivers(),
       unreachable: this.#remotes.flatMap(({ machine, problem }) => (problem === undefined ? [] : { machine, problem })),
-      plots: this.#history.plots((name) => {
+      plots: this.#timeSeries.plots((name) => {
         const flowKey = flowOfSeries(name);
         return flowKeys === 'all' || flowKey === undefined || flowKeys.includes(flowKey);
       }),
@@ -79,7 +79,7 @@ export class Monitor {
     this.#timeMs = Math.max(this.#platform.clock.epochMs(), this.#timeMs + 1); // plots need times in order
     const drivers = this.#drivers();
     if (Number.isFinite(this.#sampledMs)) {
-      this.#history.add(this.#timeMs, measure(drivers)); // the first sample has no rates
+      this.#timeSeries.add(this.#timeMs, measure(drivers)); // the first sample has no rates
     }
     this.#timeline.add(this.#timeMs, drivers);
     for (const remote of this.#remotes) {
@@ -127,7 +127,7 @@ interface Row {
   readonly values: Float32Array;
 }
 
-export class History {
+export class TimeSeries {
   /** A series keeps its column until it disappears. Values before `sinceMs` belong to an earlier user of the column. */
   readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
   readonly #freeColumns: number[] = [];

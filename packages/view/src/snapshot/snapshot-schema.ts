@@ -79,7 +79,7 @@ const consumer = v.object({
 });
 const member = v.object({
   clusterId: number,
-  historyId: v.optional(v.nullable(id), null),
+  incarnationId: v.optional(v.nullable(id), null),
   memberId: maybeNumber,
   role: id,
   moduleState: id,

@@ -60,17 +60,17 @@ function* stepsOf(seed: number, archive: { readonly state: State }): Generator<S
 }
 
 async function compare(seed: number, ours: ObservedArchive, reference: ObservedArchive): Promise<void> {
-  const history: string[] = [];
+  const transcript: string[] = [];
   for (const step of stepsOf(seed, reference)) {
     const [actual, expected] = await Promise.all([ours.take(step), reference.take(step)]);
-    history.push(
+    transcript.push(
       inspect(step, { depth: 3, breakLength: Number.POSITIVE_INFINITY }),
       ...expected.messages.map((line) => `  ${line}`),
     );
     if (!isDeepStrictEqual(actual, { ...expected, failure: undefined })) {
       const errors = [...ours.directory.lastErrors, ...reference.directory.lastErrors];
       process.stderr.write(
-        `seed ${seed}, with the answers of the reference:\n${[...history, ...errors].join('\n')}\nend of seed ${seed}\n`,
+        `seed ${seed}, with the answers of the reference:\n${[...transcript, ...errors].join('\n')}\nend of seed ${seed}\n`,
       );
       expect(actual).toEqual(expected);
       throw new Error(`both archives: ${expected.failure}`);

@@ -58,7 +58,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'begins a new history with each restore, and refuses a member that has kept the old one',
+    'begins a new incarnation with each restore, and refuses a member that has kept the old one',
     () =>
       onStage({ nodes: 3 }, async (stage) => {
         const { cluster } = stage;
@@ -67,8 +67,8 @@ describe('cluster-tool', () => {
           SimulatedNode,
           SimulatedNode,
         ];
-        const historyOf = ({ host }: SimulatedNode) =>
-          readCopies(cluster.world.platform(host.name).files, '/data/cluster')[0]?.historyId;
+        const incarnationOf = ({ host }: SimulatedNode) =>
+          readCopies(cluster.world.platform(host.name).files, '/data/cluster')[0]?.incarnationId;
         await stage.send(2);
         await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
         await stage.disconnect();
@@ -77,9 +77,12 @@ describe('cluster-tool', () => {
         await stage.send(3);
         await stage.disconnect();
         await survivor.stop();
-        const [oldId, volume] = [historyOf(survivor), survivor.disk.files().map((path) => survivor.disk.copy(path))];
+        const [oldId, volume] = [
+          incarnationOf(survivor),
+          survivor.disk.files().map((path) => survivor.disk.copy(path)),
+        ];
         await stage.restoreAll();
-        expect(new Set([oldId, ...cluster.nodes.map(historyOf)]).size).toBe(2);
+        expect(new Set([oldId, ...cluster.nodes.map(incarnationOf)]).size).toBe(2);
 
         survivor.kill();
         survivor.disk.files().map((path) => survivor.disk.delete(path));
@@ -96,7 +99,7 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'begins one history if the members are restored and started one after the other',
+    'begins one incarnation if the members are restored and started one after the other',
     () =>
       onStage({ nodes: 3, stepMs: 8, allowsNodeFailures: true }, async (stage) => {
         const { cluster } = stage;
@@ -109,7 +112,7 @@ describe('cluster-tool', () => {
           node.wipeDisk();
           await stage.restore(node);
           node.start();
-          // It refuses while a member of the old history runs. The last one finds none.
+          // It refuses while a member of the old incarnation runs. The last one finds none.
           await cluster.until(() => !node.isRunning || hasReported(node, 'waits until a majority'));
         }
         const refused = expect.stringContaining('refusal=CLUSTER_RUNS');

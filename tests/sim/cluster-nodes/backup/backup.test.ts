@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Backups of real members in virtual time. After a restore, the simulation compares each applied entry with the history
- * of the old cluster.
+ * Backups of real members in virtual time. After a restore, the simulation compares each applied entry with the earlier
+ * entries of the old cluster.
  */
 
 import { once } from 'node:events';

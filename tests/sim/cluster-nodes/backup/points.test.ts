@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Restore points. See ADR 257. */
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
-import { StoredHistory } from '@aeron/cluster/tools/stored-history';
+import { StoredLog } from '@aeron/cluster/tools/stored-log';
 import { FORMATS, stampsOf } from '@aeron/core/internal';
 import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
 import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
@@ -63,7 +63,7 @@ it('a restore ends at a time or a position, also between the snapshots of two po
     expect(await vault.run('invalidate-latest-snapshot')).toMatch(/^INVALID_ARGUMENT .*is a backup.*restore .*--point/);
   }));
 
-it('a directory takes points of a new history, whose files have the same names and other bytes', () =>
+it('a directory takes points of a new incarnation, whose files have the same names and other bytes', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 100);
     const first = await vault.backUp();
@@ -78,7 +78,7 @@ it('a directory takes points of a new history, whose files have the same names a
     await restored.append('a', 150);
     await site.cluster.snapshot();
     const young = await new Vault(restored).backUp();
-    expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different histories .* --point 1 or --point 3/);
+    expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different incarnations .* --point 1 or --point 3/);
     expect(backupFileSources(vault.files, BACKUP).map(({ label }) => label.at(-1))).toEqual(['4', '2']);
     for (const [{ pointId, lengths }, pieceCount] of [
       [old, 2],
@@ -298,5 +298,5 @@ it('inspect and compare refuse --archive-dir for restore points, which have no a
   inVault({}, async (vault) => {
     await vault.backUp();
     const call = { platform: { files: vault.files }, directory: BACKUP, settings: { archiveDirectoryName: '/other' } };
-    expect(() => new StoredHistory(call as never)).toThrow('--archive-dir');
+    expect(() => new StoredLog(call as never)).toThrow('--archive-dir');
   }));

@@ -12,7 +12,7 @@ const MAX_MEMBERS = 4;
 export interface Image {
   readonly machine: Machine;
   readonly files: readonly FileCopy[];
-  readonly historyId: string | undefined;
+  readonly incarnationId: string | undefined;
   readonly voterCount: number;
 }
 
@@ -34,12 +34,13 @@ const likelyFounder = (scene: Scene): Machine =>
   scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as Machine) : anyMember(scene);
 
 /**
- * The only voter of an old history would serve it again. The command that has ended that history has warned of this.
+ * The only voter of an old incarnation would serve it again. The command that has ended that incarnation has warned of
+ * this.
  */
 function usableImages({ images, operator }: Scene): Image[] {
   return images.filter(
-    ({ historyId, machine, voterCount }) =>
-      operator.members.includes(machine) && (historyId === operator.witness.historyId || voterCount > 1),
+    ({ incarnationId, machine, voterCount }) =>
+      operator.members.includes(machine) && (incarnationId === operator.witness.incarnationId || voterCount > 1),
   );
 }
 

@@ -49,7 +49,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
   run(1, async (operator) => {
     const { cluster, witness } = operator;
     const [a, b, c] = await grow(operator);
-    const { historyId } = witness;
+    const { incarnationId } = witness;
     await operator.backUp();
     const [backup] = operator.backups as [Backup];
     operator.abandon([a, b, c]);
@@ -61,7 +61,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
 
     await operator.restore(a, backup, []);
     await untilReady(operator, a, b);
-    expect([await operator.write(), witness.historyId === historyId]).toEqual([true, false]);
+    expect([await operator.write(), witness.incarnationId === incarnationId]).toEqual([true, false]);
     await operator.restore(c, backup, []);
     await untilReady(operator, c);
     await cluster.until(() => c.node.service.writes.length >= witness.answered.length);

@@ -39,7 +39,7 @@ export class OperatorRun implements SimulatedRun {
       log,
       memory,
       allowsNodeFailures: true,
-      // An answer names the history, so it differs when a restored member replays it.
+      // An answer names the incarnation, so it differs when a restored member replays it.
       checksDeterminism: false,
     };
     let operator!: Operator;
@@ -71,8 +71,8 @@ async function operate(cluster: Cluster, scene: Scene): Promise<void> {
   await operator.recover();
   for (let index = 0; index < ACTION_COUNT; index++) {
     const machine = index === 0 ? (operator.members[0] as Machine) : random.pick(operator.members);
-    const { historyId } = operator.witness;
-    images.push({ machine, files: machine.image(), historyId, voterCount: operator.voters.length });
+    const { incarnationId } = operator.witness;
+    images.push({ machine, files: machine.image(), incarnationId, voterCount: operator.voters.length });
     const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(scene)).fill(row));
     const [name, action] = random.pick(choices);
     operator.count(name);

@@ -21,7 +21,7 @@ export interface Backup {
   readonly writes: readonly number[];
 }
 
-/** What the operator wants. It becomes `keep` when a new history answers. */
+/** What the operator wants. It becomes `keep` when a new incarnation answers. */
 type Goal =
   | { readonly type: 'keep' }
   | { readonly type: 'restore'; readonly backup: Backup; attemptCount: number }
@@ -115,12 +115,13 @@ export class Operator {
   /** Sends a write to each machine that leads. @returns whether one was answered. */
   async write(): Promise<boolean> {
     const { cluster, witness } = this;
-    const { answerCount, historyId } = witness;
+    const { answerCount, incarnationId } = witness;
     for (const { ingressEndpoint, name } of this.#leaders) {
       const write = ++this.#writeCount;
       const options = { ingressEndpoints: `0=${ingressEndpoint}`, messageTimeoutNs: `${WRITE_TIMEOUT_MS}ms` };
       const client = await cluster.connect(options).catch(() => undefined);
-      // With equal lengths, two histories would often have snapshots at the same position, which the kit takes for one.
+      // With equal lengths, two incarnations would often have snapshots at the same position, which the kit takes for
+      // one.
       const text = `${write}${' '.repeat(cluster.random.nextInt(900))}`;
       const answer = await client?.request(text, () => true, { timeoutMs: WRITE_TIMEOUT_MS }).catch(() => undefined);
       await client?.close();
@@ -128,7 +129,7 @@ export class Operator {
         witness.onAnswer(name, write, JSON.parse(answer.text()));
       }
     }
-    if (witness.historyId !== historyId) {
+    if (witness.incarnationId !== incarnationId) {
       this.goal = { type: 'keep' };
     }
     return witness.answerCount > answerCount;
@@ -315,7 +316,7 @@ export class Operator {
       members.map((each) => each.start());
     };
     const namePeers = () => restart(members, (each) => Object.assign(each, { peers: this.addresses }));
-    const isOddOneOut = (): boolean => machine.record?.historyId !== this.leader?.record?.historyId;
+    const isOddOneOut = (): boolean => machine.record?.incarnationId !== this.leader?.record?.incarnationId;
     const listedAddress = /address=(\S+?)\.? /.exec(message)?.[1] ?? '';
     return {
       JOIN: (isKept || (goal.type === 'force' && goal.survivor !== machine)) && (() => this.join(machine)),

@@ -10,7 +10,7 @@ export interface WriteList extends ClusteredService {
 }
 
 export interface Answer {
-  readonly historyId: string;
+  readonly incarnationId: string;
   readonly writes: readonly number[];
 }
 
@@ -26,7 +26,7 @@ export function createWriteList(): WriteList {
     },
     onSessionMessage(session, _, { bytes }, offset, length) {
       this.writes.push(Number(Buffer.from(bytes.subarray(offset, offset + length)).toString()));
-      session?.send(JSON.stringify({ historyId: cluster.historyId, writes: this.writes }));
+      session?.send(JSON.stringify({ incarnationId: cluster.incarnationId, writes: this.writes }));
     },
     onTakeSnapshot() {
       return [JSON.stringify(this.writes)];
@@ -35,15 +35,15 @@ export function createWriteList(): WriteList {
 }
 
 export class Witness {
-  /** What the present history must have. */
+  /** What the present incarnation must have. */
   answered: readonly number[] = [];
-  historyId: string | undefined;
+  incarnationId: string | undefined;
   answerCount = 0;
   readonly #endedIds = new Set<string | undefined>();
   /** What the last command that announced a loss has promised to keep. */
   #promised: readonly number[] | undefined = [];
 
-  /** Allows one new history. */
+  /** Allows one new incarnation. */
   permitLoss(promised: readonly number[]): void {
     this.#promised = promised;
   }
@@ -53,19 +53,21 @@ export class Witness {
     this.#promised = undefined;
   }
 
-  onAnswer(sender: string, write: number, { historyId, writes }: Answer): void {
-    if (historyId !== this.historyId) {
-      if (this.#promised === undefined || this.#endedIds.has(historyId)) {
-        throw new Error(`two groups answer writes: sender=${sender} historyIds=${this.historyId},${historyId}`);
+  onAnswer(sender: string, write: number, { incarnationId, writes }: Answer): void {
+    if (incarnationId !== this.incarnationId) {
+      if (this.#promised === undefined || this.#endedIds.has(incarnationId)) {
+        throw new Error(
+          `two groups answer writes: sender=${sender} incarnationIds=${this.incarnationId},${incarnationId}`,
+        );
       }
-      this.#endedIds.add(this.historyId);
-      this.historyId = historyId;
+      this.#endedIds.add(this.incarnationId);
+      this.incarnationId = incarnationId;
       this.answered = this.#promised;
       this.#promised = undefined;
     }
     const lost = this.answered.filter((each) => !writes.includes(each));
     if (lost.length > 0) {
-      throw new Error(`answered writes are lost: sender=${sender} historyId=${historyId} writes=${lost}`);
+      throw new Error(`answered writes are lost: sender=${sender} incarnationId=${incarnationId} writes=${lost}`);
     }
     this.answered = [...this.answered, write];
     this.answerCount++;

@@ -8,7 +8,7 @@ import { SNAPSHOT } from './backup.layout.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
-const HISTORY_ID = i64.about('Identifies the cluster since it was founded or restored. 0: it has none.');
+const INCARNATION_ID = i64.about('Identifies the cluster since it was founded or restored. 0: it has none.');
 const SENDER = i32.about('The sender.');
 
 export const leadershipTransfer = message(
@@ -53,12 +53,14 @@ export const diskReport = message(
     hasReferencePeer: boolean32.at(52).about('The sender has heard a member of the reference implementation.'),
     logLeadershipTermId: i64.at(56).about('Last term of the log.'),
     diskId: i64.at(64).about('A random number that the directory of the sender has got with its first record.'),
-    historyId: HISTORY_ID.at(72),
+    incarnationId: INCARNATION_ID.at(72),
     hasLostData: boolean32.at(80).about('The sender has had data, so the cluster is not new.'),
-    isFounding: boolean32.at(84).about('The sender has restored or imported data, and waits for a history id.'),
+    isFounding: boolean32.at(84).about('The sender has restored or imported data, and waits for an incarnation id.'),
     sourceId: i64.at(88).about('Identifies the backup from which the sender was restored. 0 if there is none.'),
     snapshots: group(SNAPSHOT),
-    founders: group({ diskId: i64.at(0).about('A disk that has begun the history of the sender from that backup.') }),
+    founders: group({
+      diskId: i64.at(0).about('A disk that has begun the incarnation of the sender from that backup.'),
+    }),
   },
   { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
 );
@@ -104,7 +106,7 @@ export const moduleGreeting = message(
   1007,
   'ModuleGreeting',
   {
-    historyId: HISTORY_ID.at(0),
+    incarnationId: INCARNATION_ID.at(0),
     memberId: SENDER.at(8),
     voters: ascii.about('As in aeron.cluster.members.'),
     endpoints: ascii.about('Those of the sender.'),

@@ -31,7 +31,7 @@ export interface Checkpoint {
   readonly startTimestamp: number;
   /** The end position of the last consumed message. */
   readonly position: number;
-  /** Identifies the messages before `position`. It shows whether the position still has the same history. */
+  /** Identifies the messages before `position`. It shows whether the bytes before the position are still the same. */
   readonly fingerprint: Fingerprint;
 }
 

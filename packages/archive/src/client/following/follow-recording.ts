@@ -21,7 +21,7 @@ import { FROM_START } from '../control/replay-params.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure, historyChanged, recordingNotFound } from './follow-error.ts';
+import { FollowError, finalFailure, incarnationChanged, recordingNotFound } from './follow-error.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -188,7 +188,7 @@ export class RecordingFollower {
     if (this.#stream.position === FROM_START) {
       this.#stream.position = startPosition;
     }
-    this.#checkHistory(session, descriptor);
+    this.#checkFingerprint(session, descriptor);
     const { position } = this.#stream;
     if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
       const details = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
@@ -202,15 +202,15 @@ export class RecordingFollower {
   }
 
   /** Decides whether a replay must check the fingerprint. @throws FollowError if the descriptor already refutes it. */
-  #checkHistory(session: ArchiveSession, descriptor: RecordingDescriptor): void {
+  #checkFingerprint(session: ArchiveSession, descriptor: RecordingDescriptor): void {
     const { startTimestamp, stopPosition } = descriptor;
     this.#startTimestamp ??= startTimestamp;
     if (startTimestamp !== this.#startTimestamp) {
-      throw this.#historyChanged(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+      throw this.#incarnationChanged(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
     }
     const readEnd = this.#stream.fingerprint.spans.at(-1)?.[1];
     if (readEnd !== undefined && stopPosition !== ACTIVE && stopPosition < readEnd) {
-      throw this.#historyChanged(`stopPosition=${stopPosition}`);
+      throw this.#incarnationChanged(`stopPosition=${stopPosition}`);
     }
     const known = this.#checked?.descriptor;
     // Other data can only come with another publication, or with another run of the archive.
@@ -229,9 +229,9 @@ export class RecordingFollower {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
 
-  #historyChanged(details: string): FollowError {
+  #incarnationChanged(details: string): FollowError {
     const { recordingId, advice = READ_AGAIN } = this.#options;
-    return historyChanged(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
+    return incarnationChanged(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
   }
 
   /**
@@ -264,7 +264,7 @@ export class RecordingFollower {
       }
     }
     if (replay === undefined || isSame === false) {
-      throw this.#historyChanged(`comparedFrom=${position}`);
+      throw this.#incarnationChanged(`comparedFrom=${position}`);
     }
     this.#checked = isSame ? { session, descriptor } : undefined;
     if (isSame) {
@@ -280,7 +280,7 @@ export class RecordingFollower {
     yield* until('REPLAY', () => recorded.poll(this.#nowNs) || undefined);
     if (recorded.position < position) {
       if (fingerprint.spans.length > 0 && fingerprint.sessionId !== descriptor.sessionId) {
-        throw this.#historyChanged(`recordedPosition=${recorded.position}`);
+        throw this.#incarnationChanged(`recordedPosition=${recorded.position}`);
       }
       yield* this.#pause('REPLAY', RETRY_DELAY_MS); // the live stream was read before the archive had written it
       return;

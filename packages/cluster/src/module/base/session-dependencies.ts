@@ -7,10 +7,10 @@ import { type PeerQuotaBounds, quotaBoundsOf } from '@aeron/codecs/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
-import { isSessionSecret, withHistoryId } from '../../state/session-owner.ts';
+import { isSessionSecret, withIncarnationId } from '../../state/session-owner.ts';
 import type { LogPublisher } from './log-publisher.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
 
@@ -51,16 +51,16 @@ export function sessionEvent(
   };
 }
 
-/** The history as clients know it. A cluster with Java members has none. */
-export function ownHistoryId({ memberFiles }: Pick<HostDependencies, 'memberFiles'>): string | undefined {
-  const { historyId = NO_HISTORY } = memberFiles.record;
-  return historyId === NO_HISTORY ? undefined : historyText(historyId);
+/** The incarnation as clients know it. A cluster with Java members has none. */
+export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'memberFiles'>): string | undefined {
+  const { incarnationId = NO_INCARNATION } = memberFiles.record;
+  return incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
 }
 
-/** The voters, and the history. A client of the reference gets only the voters, because it can't read more. */
+/** The voters, and the incarnation. A client of the reference gets only the voters, because it can't read more. */
 export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.roster.votingMembers);
-  return isSessionSecret(correlationId) ? withHistoryId(endpoints, ownHistoryId(dependencies)) : endpoints;
+  return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 
 /** A cluster with few sessions still has to turn away or replace many clients. */

@@ -17,7 +17,7 @@ import { policyDifference } from '../../config/member-policy.ts';
 import { memberLike } from '../../consensus/addresses.ts';
 import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import {
   ANSWER_CODES,
@@ -431,7 +431,7 @@ export class MemberChanges {
   /** Why this cluster can't change its members at all. */
   #obstacle(): string | undefined {
     const { config, memberFiles } = this.#dependencies;
-    if (this.#peers.inbox.hasReferencePeer || memberFiles.record.historyId === NO_HISTORY) {
+    if (this.#peers.inbox.hasReferencePeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
     // A change gives all members the list of the leader, and a member ends if that has another address for it.

@@ -5,7 +5,7 @@ import { segmentBasePosition } from '@aeron/archive/internal';
 import { assert, type Task } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { describeRecording, makeDurable, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
@@ -60,7 +60,9 @@ export function* purge(
   const reports = yield* survey.ask(roster.others.map(({ id }) => id));
   // A member of the reference does not answer, and can't install a snapshot.
   const isMixed =
-    hasReferencePeer || memberFiles.record.historyId === NO_HISTORY || reports.some((each) => each.hasReferencePeer);
+    hasReferencePeer ||
+    memberFiles.record.incarnationId === NO_INCARNATION ||
+    reports.some((each) => each.hasReferencePeer);
   const silentIds = roster.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
@@ -71,7 +73,7 @@ export function* purge(
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // If the log begins at 0, only its seed snapshots show that it lacks the earlier history.
+  // If the log begins at 0, only its seed snapshots show that it lacks the earlier entries.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {

@@ -4,7 +4,7 @@ import { AeronError } from '@aeron/core';
 import { longestParkNs } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../../consensus/effects.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { LogWatch } from '../log/log-watch.ts';
@@ -33,7 +33,7 @@ export class StatusDisplay {
   showStates(): void {
     const { counters, memberFiles } = this.#dependencies;
     counters.role.set(ROLES[this.#view.role]);
-    counters.historyId.set(memberFiles.record.historyId ?? NO_HISTORY);
+    counters.incarnationId.set(memberFiles.record.incarnationId ?? NO_INCARNATION);
     counters.leadershipTermId.set(this.#view.leadershipTermId);
     this.#showCatchup();
   }

@@ -11,8 +11,8 @@ import { type MemberConfiguration, memberLike, withMove } from '../../consensus/
 import { chooseConfiguration } from '../../consensus/choose-configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory } from '../../consensus/plan-start.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
+import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import { REMEDIES, type Refusal, refusalError, refuse } from '../../consensus/refusals.ts';
 import { noteRemoval } from '../../files/removal-note.ts';
 import { configurationMessage, configurationOf, senderOf } from '../../protocol/configuration-message.ts';
@@ -130,11 +130,12 @@ export class ConfigurationExchange {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ConfigurationMessage, { hasHistory, identity }: Origin): void {
+  onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
     const { config, memberFiles, roster } = this.#dependencies;
     const heard = configurationOf(message);
-    // A restored member keeps the configuration that the operator's command has given it, until it has a history id.
-    if (awaitsHistory(memberFiles.record) || this.#state.ending !== undefined || this.#state.fork !== undefined) {
+    // A restored member keeps the configuration that the operator's command has given it, until it has an incarnation
+    // id.
+    if (awaitsIncarnation(memberFiles.record) || this.#state.ending !== undefined || this.#state.fork !== undefined) {
       return;
     }
     // A replica learns the configuration, but can't change it. It may name any address as its own, so an answer to an
@@ -145,17 +146,20 @@ export class ConfigurationExchange {
       }
       return;
     }
-    // A member without a history id can recognise its own cluster only by the sender's address. Another cluster may
-    // list this member too.
+    // A member without an incarnation id can recognise its own cluster only by the sender's address. Another cluster
+    // may list this member too.
     const sender = senderOf(message);
-    if (memberFiles.record.historyId === undefined && memberLike(roster.configuration.members, sender) === undefined) {
+    if (
+      memberFiles.record.incarnationId === undefined &&
+      memberLike(roster.configuration.members, sender) === undefined
+    ) {
       return;
     }
     this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
       memberWith({ id: roster.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
-    const isProven = hasHistory || (memberFiles.record.historyId ?? NO_HISTORY) === NO_HISTORY;
+    const isProven = hasIncarnation || (memberFiles.record.incarnationId ?? NO_INCARNATION) === NO_INCARNATION;
     const { action, configuration: next } = chooseConfiguration(
       { memberId: roster.memberId, configuration: roster.configuration, committedTermId, isAt },
       { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isProven },
@@ -221,7 +225,7 @@ export class ConfigurationExchange {
     const own = members.find(({ id }) => id === memberId);
     const address = own && addressOf(memberWith(own));
     let cause: string | Refusal;
-    if (memberFiles.record.historyId === undefined && config.join.length === 0) {
+    if (memberFiles.record.incarnationId === undefined && config.join.length === 0) {
       // The member has taken its id only from its settings. So the cluster may mean another member by that id.
       const listedId = memberLike(members, config.member)?.id ?? 'none';
       cause = refuse(

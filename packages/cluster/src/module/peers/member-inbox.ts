@@ -26,12 +26,12 @@ import type {
   ReadPositionRequest,
   SurveyMessage,
 } from '../../consensus/messages.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
-import { type GateDependencies, hasTrailer, historyIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
+import { type GateDependencies, hasTrailer, incarnationIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
 import { ReplicaGate } from './replica-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
@@ -70,8 +70,8 @@ export interface Origin {
   readonly memberId: number | undefined;
   /** The wall clock of the sender. The reference does not tell it. */
   readonly wallMs: number | undefined;
-  /** Whether the sender has a history id. If so, the gate has compared it with that of this member. */
-  readonly hasHistory: boolean;
+  /** Whether the sender has an incarnation id. If so, the gate has compared it with that of this member. */
+  readonly hasIncarnation: boolean;
 }
 
 /** A message whose owner is left out is dropped. */
@@ -162,7 +162,7 @@ export class MemberInbox {
   #handlers!: InboxHandlers;
   /** These two come from the trailer of the current message. */
   #wallMs: number | undefined;
-  #hasHistory = false;
+  #hasIncarnation = false;
 
   constructor(subscription: Subscription, dependencies: GateDependencies, assembly: PeerQuotas) {
     const router = new SbeRouter<ClusterMessages, Header>(CLUSTER_SCHEMA, routes(this.#deliver));
@@ -176,7 +176,7 @@ export class MemberInbox {
         return ControlledAction.CONTINUE;
       }
       this.#wallMs = hasTrailer(buffer, offset, length) ? wallMsOfTrailer(buffer, offset, length) : undefined;
-      this.#hasHistory = historyIdOfTrailer(buffer, offset, length) !== NO_HISTORY;
+      this.#hasIncarnation = incarnationIdOfTrailer(buffer, offset, length) !== NO_INCARNATION;
       try {
         routeRequest(router, buffer, offset, length, header);
       } catch (error) {
@@ -241,6 +241,6 @@ export class MemberInbox {
       Object.assign(message, { isFromReference: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
-    owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
+    owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasIncarnation: this.#hasIncarnation });
   };
 }

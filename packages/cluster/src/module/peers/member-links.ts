@@ -85,7 +85,7 @@ export class MemberLinks {
       const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
       this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
-      this.#trailer.setHistory(this.#memberFiles.record);
+      this.#trailer.setIncarnation(this.#memberFiles.record);
       link.send(message);
     }
   }
@@ -98,7 +98,7 @@ export class MemberLinks {
     }
     const nowNs = this.#clock.nanoTime();
     this.#trailer.setWallMs(this.#clock.epochMs());
-    this.#trailer.setHistory(this.#memberFiles.record);
+    this.#trailer.setIncarnation(this.#memberFiles.record);
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {

@@ -14,8 +14,8 @@ import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/
 import { hasOtherRules, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { isFixed, type MemberConfiguration } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
-import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory, type StartRecord } from '../../consensus/plan-start.ts';
+import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
+import { awaitsIncarnation, type StartRecord } from '../../consensus/plan-start.ts';
 import { REMEDIES } from '../../consensus/refusals.ts';
 import { formatDifference } from '../base/compatibility.ts';
 import type { Roster } from '../base/roster.ts';
@@ -23,12 +23,14 @@ import type { Roster } from '../base/roster.ts';
 export interface GateDependencies {
   readonly config: TrailerSettings;
   readonly policy: MemberPolicy;
-  readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
+  readonly memberFiles: { readonly record: { readonly incarnationId?: number | undefined } };
   readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
   readonly onError: ErrorHandler;
 }
 
-/** A member without a history asks the others for theirs. One of another history gets an answer, and no more. */
+/**
+ * A member without an incarnation asks the others for theirs. One of another incarnation gets an answer, and no more.
+ */
 const SURVEY_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
   CLUSTER_SCHEMA.messages.DiskReport.templateId,
@@ -49,8 +51,8 @@ export class PeerGate {
   /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
   hasOtherConfiguration = false;
   /**
-   * The address of the last sender that has a history and other members or settings than this one, or is about to begin
-   * one with other members.
+   * The address of the last sender that has an incarnation and other members or settings than this one, or is about to
+   * begin one with other members.
    */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
@@ -65,7 +67,7 @@ export class PeerGate {
    */
   readonly #refused = new WeakSet<Image>();
 
-  /** The peers of another history that were reported. */
+  /** The peers of another incarnation that were reported. */
   readonly #foreign = new WeakSet<Image>();
   /** The peers with another policy that were reported. */
   readonly #differing = new WeakSet<Image>();
@@ -98,7 +100,7 @@ export class PeerGate {
     }
     return (
       (this.hasOtherConfiguration || this.#judge(difference, header)) &&
-      this.#admitsHistory(buffer, offset, length, header)
+      this.#admitsIncarnation(buffer, offset, length, header)
     );
   }
 
@@ -117,14 +119,14 @@ export class PeerGate {
   }
 
   /**
-   * Call it for a sender that differs. A restored one that has the same members is no stranger: it has no history that
-   * could be newer, and the two can begin theirs as soon as the operator has corrected the settings.
+   * Call it for a sender that differs. A restored one that has the same members is no stranger: it has no incarnation
+   * that could be newer, and the two can begin theirs as soon as the operator has corrected the settings.
    */
   #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
-    const historyField = historyFieldOf(buffer, offset, length);
-    return historyField === AWAITED_HISTORY
+    const incarnationField = incarnationFieldOf(buffer, offset, length);
+    return incarnationField === AWAITED_INCARNATION
       ? this.#trailer.membersDifference(buffer, offset + length - TRAILER_LENGTH) !== undefined
-      : historyField !== NO_HISTORY;
+      : incarnationField !== NO_INCARNATION;
   }
 
   /**
@@ -135,7 +137,7 @@ export class PeerGate {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
     if (
       difference === undefined ||
-      this.#memberFiles.record.historyId === undefined ||
+      this.#memberFiles.record.incarnationId === undefined ||
       isFromNewMember(buffer, offset, length)
     ) {
       return difference;
@@ -149,16 +151,16 @@ export class PeerGate {
     return undefined;
   }
 
-  #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
-    const found = historyIdOfTrailer(buffer, offset, length);
-    const own = this.#memberFiles.record.historyId ?? NO_HISTORY;
-    if (found === own || found === NO_HISTORY || own === NO_HISTORY) {
+  #admitsIncarnation(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
+    const found = incarnationIdOfTrailer(buffer, offset, length);
+    const own = this.#memberFiles.record.incarnationId ?? NO_INCARNATION;
+    if (found === own || found === NO_INCARNATION || own === NO_INCARNATION) {
       return true;
     }
     const image = header.context as Image;
     if (!this.#foreign.has(image)) {
       this.#foreign.add(image);
-      const problem = `it belongs to another cluster: foundHistoryId=${historyText(found)} ownHistoryId=${historyText(own)}`;
+      const problem = `it belongs to another cluster: foundIncarnationId=${incarnationText(found)} ownIncarnationId=${incarnationText(own)}`;
       const advice = `If most members have the other id, this one has a wrong volume. ${REMEDIES.OWN_DIRECTORIES}`;
       this.#onError(
         new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
@@ -170,7 +172,7 @@ export class PeerGate {
   #difference(message: CheckedFields, senderId: number | undefined): string | undefined {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
-        this.#memberFiles.record.historyId === undefined
+        this.#memberFiles.record.incarnationId === undefined
           ? `. If this member has lost its disk, it has only guessed its id. ${REMEDIES.JOIN}`
           : '';
       return `an id that no other member has (aeron.cluster.member.id): found=${senderId}${advice}`;
@@ -219,7 +221,9 @@ export type TrailerSettings = Pick<
   'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'membersCheck' | 'timeUnit'
 >;
 
-/** Clock and history id are int64, the other fields int32. The marker fills two, so that no message looks like it. */
+/**
+ * Clock and incarnation id are int64, the other fields int32. The marker fills two, so that no message looks like it.
+ */
 const OFFSETS = {
   clusterId: 0,
   appVersion: 4,
@@ -227,7 +231,7 @@ const OFFSETS = {
   ids: 12,
   endpoints: 16,
   wallMs: 20,
-  historyId: 28,
+  incarnationId: 28,
   isNew: 36,
   policy: 40,
   marker: 56,
@@ -240,9 +244,10 @@ const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
 /**
- * Replaces the history id of a member that was restored, so that no member that it calls founds a cluster beside it.
+ * Replaces the incarnation id of a member that was restored, so that no member that it calls founds a cluster beside
+ * it.
  */
-const AWAITED_HISTORY = -1;
+const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;
 
 /**
@@ -279,12 +284,12 @@ export class ClusterTrailer {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
 
-  /** A member counts as new until it has learnt the history of its cluster. */
-  setHistory(record: StartRecord): void {
-    this.buffer.view.setInt32(OFFSETS.isNew, record.historyId === undefined ? 1 : 0, true);
+  /** A member counts as new until it has learnt the incarnation of its cluster. */
+  setIncarnation(record: StartRecord): void {
+    this.buffer.view.setInt32(OFFSETS.isNew, record.incarnationId === undefined ? 1 : 0, true);
     this.buffer.putInt64Unaligned(
-      OFFSETS.historyId,
-      awaitsHistory(record) ? AWAITED_HISTORY : (record.historyId ?? NO_HISTORY),
+      OFFSETS.incarnationId,
+      awaitsIncarnation(record) ? AWAITED_INCARNATION : (record.incarnationId ?? NO_INCARNATION),
     );
   }
 
@@ -392,14 +397,14 @@ export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: nu
   return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
 }
 
-/** @returns `NO_HISTORY` if the message has no trailer, or if its sender has no history yet. */
-export function historyIdOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
-  return Math.max(NO_HISTORY, historyFieldOf(buffer, offset, length));
+/** @returns `NO_INCARNATION` if the message has no trailer, or if its sender has no incarnation yet. */
+export function incarnationIdOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
+  return Math.max(NO_INCARNATION, incarnationFieldOf(buffer, offset, length));
 }
 
-function historyFieldOf(buffer: AtomicBuffer, offset: number, length: number): number {
-  const at = offset + length - TRAILER_LENGTH + OFFSETS.historyId;
-  return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
+function incarnationFieldOf(buffer: AtomicBuffer, offset: number, length: number): number {
+  const at = offset + length - TRAILER_LENGTH + OFFSETS.incarnationId;
+  return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_INCARNATION;
 }
 
 function hashOf(values: readonly (string | number)[]): number {

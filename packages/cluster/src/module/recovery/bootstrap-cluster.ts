@@ -7,14 +7,14 @@
  */
 
 import type { DiskQuery } from '../../consensus/messages.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory, mayFound, type StartInfo } from '../../consensus/plan-start.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
+import { awaitsIncarnation, mayFound, type StartInfo } from '../../consensus/plan-start.ts';
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /** A longer pause between two polls does not count as listening, because the media driver may have stood still too. */
 const LONGEST_POLL_GAP_NS = 200_000_000;
-/** A member that has chosen a history id answers again within this many election timeouts, unless it has ended. */
+/** A member that has chosen an incarnation id answers again within this many election timeouts, unless it has ended. */
 const CHOOSING_PATIENCE = 10;
 
 export class ClusterBootstrap {
@@ -59,22 +59,24 @@ export class ClusterBootstrap {
     const { memberFiles, roster } = this.#dependencies;
     const { record } = memberFiles;
     // The only voter stays silent too, because a learner would conclude from its answer that there is nothing to copy.
-    const isListening = !this.hasListened && (record.historyId === undefined || roster.voters.otherIds.length === 0);
+    const isListening =
+      !this.hasListened && (record.incarnationId === undefined || roster.voters.otherIds.length === 0);
     if (isListening) {
-      return awaitsHistory(record) ? 0 : undefined;
+      return awaitsIncarnation(record) ? 0 : undefined;
     }
     return mayFound(record) ? record.diskId : 0;
   }
 
   /**
-   * The information by which `planStart` decides whether this member bootstraps a cluster, and with which history id.
+   * The information by which `planStart` decides whether this member bootstraps a cluster, and with which incarnation
+   * id.
    */
   info(): Pick<StartInfo, 'askingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
     const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
     return {
       askingIds: [...this.#askedNsById].flatMap(([id, askedNs]) => (askedNs >= recentNs ? [id] : [])),
-      randomId: awaitsHistory(memberFiles.record) ? randomId(platform.host) : NO_HISTORY,
+      randomId: awaitsIncarnation(memberFiles.record) ? randomId(platform.host) : NO_INCARNATION,
       hasListened: this.hasListened,
     };
   }

@@ -7,7 +7,7 @@ import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
@@ -20,7 +20,7 @@ const LONGEST_WAIT = 2 ** MOST_BALLOT_DOUBLINGS;
 const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   type: 'DiskReport',
   diskId: 0,
-  historyId: NO_HISTORY,
+  incarnationId: NO_INCARNATION,
   candidateTermId: NULL_VALUE,
   logStartPosition: 0,
   logLeadershipTermId: NULL_VALUE,
@@ -38,8 +38,10 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
 };
 
 /** Leaves out the disks of other clusters. */
-export function ofHistory(disks: readonly DiskReport[], historyId = NO_HISTORY): DiskReport[] {
-  return disks.filter((disk) => historyId === NO_HISTORY || [historyId, NO_HISTORY].includes(disk.historyId));
+export function ofIncarnation(disks: readonly DiskReport[], incarnationId = NO_INCARNATION): DiskReport[] {
+  return disks.filter(
+    (disk) => incarnationId === NO_INCARNATION || [incarnationId, NO_INCARNATION].includes(disk.incarnationId),
+  );
 }
 
 export class DiskSurvey {
@@ -108,7 +110,7 @@ export class DiskSurvey {
     if (reports.size < others.length) {
       this.#expired = [...this.#expired.slice(1 - LONGEST_WAIT), { correlationId, reports, waitNs }];
     }
-    return ofHistory([...reports.values()], memberFiles.record.historyId);
+    return ofIncarnation([...reports.values()], memberFiles.record.incarnationId);
   }
 
   onMessage(message: DiskReport | MemberMessage): void {
@@ -140,9 +142,9 @@ export class DiskSurvey {
    */
   answer({ correlationId, memberId }: DiskQuery, info: Partial<DiskReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
-    const { diskId, historyId = NO_HISTORY, origin, vote } = memberFiles.record;
+    const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
-    const own = { correlationId, memberId: config.clusterMemberId, diskId, historyId, candidateTermId };
+    const own = { correlationId, memberId: config.clusterMemberId, diskId, incarnationId, candidateTermId };
     const founders = origin?.founderDiskIds.map((id) => ({ diskId: id })) ?? [];
     this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, founders, ...info });
   }

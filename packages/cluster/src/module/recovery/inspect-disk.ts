@@ -67,7 +67,7 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
       ? { stored: record.logOrigin.origin, found: originOf(descriptor) }
       : undefined;
   const unusable: DiskInfo['unusable'][number][] = [];
-  const isImported = record.historyId === undefined && record.origin === undefined;
+  const isImported = record.incarnationId === undefined && record.origin === undefined;
   const info = {
     ...record,
     entries,

@@ -21,7 +21,7 @@ import { copySnapshots, memberSource } from '../../recordings/replicate.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
-import { joinHistory } from './join-history.ts';
+import { joinIncarnation } from './join-incarnation.ts';
 import type { RepairRoom } from './make-room.ts';
 import type { FileRepair } from './repair-files.ts';
 import type { Disk } from './start-dependencies.ts';
@@ -29,9 +29,9 @@ import type { Disk } from './start-dependencies.ts';
 interface Installation {
   readonly repairCause: RepairCause;
   readonly plan: RejoinPlan;
-  /** What the other members of this history have on their disks. */
+  /** What the other members of this incarnation have on their disks. */
   readonly disks: readonly DiskReport[];
-  readonly historyId: number;
+  readonly incarnationId: number;
   readonly files: FileRepair;
   readonly room: RepairRoom;
   /** Whether the old data may be deleted before the new data is complete. */
@@ -47,7 +47,7 @@ interface NewStart {
 /** @returns false if no member has delivered the snapshots. */
 export function* installSnapshot(disk: Disk, installation: Installation): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
-  const { repairCause, plan, historyId, room, mayDiscard } = installation;
+  const { repairCause, plan, incarnationId, room, mayDiscard } = installation;
   if (repairCause.kind !== 'EMPTY') {
     // An archive that has lost recordings may give their ids to the copies. After a crash, the disk could look intact.
     memberFiles.change({ repairCause });
@@ -79,7 +79,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
       recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
     }
   });
-  joinHistory(disk, historyId);
+  joinIncarnation(disk, incarnationId);
   return true;
 }
 

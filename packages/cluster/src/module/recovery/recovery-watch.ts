@@ -13,10 +13,10 @@ import type { DiskReport } from '../../consensus/messages.ts';
 import { type DiskInfo, recoveryBases } from '../../consensus/plan-recovery.ts';
 import {
   canLeaveForRepair,
-  chooseHistory,
+  chooseIncarnation,
   findOutOfReach,
   isTurnToLeave,
-  NO_HISTORY,
+  NO_INCARNATION,
 } from '../../consensus/plan-rejoin.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
@@ -27,7 +27,7 @@ import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 import { purgeRetired } from './install-snapshot.ts';
-import { joinHistory } from './join-history.ts';
+import { joinIncarnation } from './join-incarnation.ts';
 import { otherArchives } from './repair-files.ts';
 import { canRepair, requestInstall } from './repair-member.ts';
 import { answerRewriteRequests } from './rewrite-files.ts';
@@ -51,12 +51,12 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
   }
 }
 
-/** Tells our own services which messages they may use, the history id, the voters, and who has their files. */
+/** Tells our own services which messages they may use, the incarnation id, the voters, and who has their files. */
 export function greetServices({ archive, config, memberFiles, roster, serviceLink }: Greeter): void {
-  const { historyId = NO_HISTORY } = memberFiles.record;
+  const { incarnationId = NO_INCARNATION } = memberFiles.record;
   serviceLink.post('ModuleGreeting', {
     memberId: roster.memberId,
-    historyId,
+    incarnationId,
     voters: formatClusterMembers(roster.votingMembers),
     endpoints: formatEndpoints(config.member),
     archives: JSON.stringify(otherArchives({ archive, config, roster }).slice(0, MAX_ARCHIVE_COUNT)),
@@ -143,8 +143,8 @@ export class RecoveryWatch {
     } else if (isScrubDue || memberFiles.record.retiredRecordingIds.length > 0) {
       yield* this.#checkDurable();
     }
-    if (isScrubDue && memberFiles.record.historyId === NO_HISTORY) {
-      yield* this.#findHistory();
+    if (isScrubDue && memberFiles.record.incarnationId === NO_INCARNATION) {
+      yield* this.#findIncarnation();
     }
   }
 
@@ -191,7 +191,7 @@ export class RecoveryWatch {
     const dependencies = this.#dependencies;
     const isOvertaken = disks.some(({ snapshots }) => snapshots.some(({ logPosition }) => logPosition > endPosition));
     const isMixed =
-      dependencies.memberFiles.record.historyId === NO_HISTORY || disks.some((each) => each.hasReferencePeer);
+      dependencies.memberFiles.record.incarnationId === NO_INCARNATION || disks.some((each) => each.hasReferencePeer);
     if (
       isOvertaken &&
       !isMixed &&
@@ -204,12 +204,12 @@ export class RecoveryWatch {
   }
 
   /** A cluster gets its id when its last member of the reference has been replaced. */
-  *#findHistory(): Task<void> {
+  *#findIncarnation(): Task<void> {
     const { memberFiles, roster } = this.#dependencies;
     const survey = { disks: yield* this.#survey.ask(), hasReferenceMember: false };
-    const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey) ?? NO_HISTORY;
-    joinHistory(this.#dependencies, historyId);
-    if (historyId !== NO_HISTORY && this.#isGreeted) {
+    const incarnationId = chooseIncarnation(memberFiles.record, roster.repairIds.length, survey) ?? NO_INCARNATION;
+    joinIncarnation(this.#dependencies, incarnationId);
+    if (incarnationId !== NO_INCARNATION && this.#isGreeted) {
       greetServices(this.#dependencies);
     }
   }

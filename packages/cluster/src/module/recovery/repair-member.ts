@@ -18,7 +18,7 @@ import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { consensusSettings } from '../log/consensus-settings.ts';
 import type { LogFormat } from '../log/log-channels.ts';
-import { ofHistory } from './disk-survey.ts';
+import { ofIncarnation } from './disk-survey.ts';
 import type { InspectedDisk } from './inspect-disk.ts';
 import { installSnapshot } from './install-snapshot.ts';
 import { RepairRoom } from './make-room.ts';
@@ -84,13 +84,16 @@ export function* repairMember(
       return true;
     }
     const settings = consensusSettings(disk, ANY_FORMAT, () => 0);
-    const { historyId } = member.decide(survey, repairCause.kind) ?? {};
-    const disks = ofHistory(survey.disks, historyId);
+    const { incarnationId } = member.decide(survey, repairCause.kind) ?? {};
+    const disks = ofIncarnation(survey.disks, incarnationId);
     // A member that still bootstraps the cluster has data, but does not offer it yet. So the repair waits for it.
-    if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
+    if (incarnationId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
       const plan = planRejoin(settings, { ...survey, disks }, own);
       const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...survey, disks }, own, plan);
-      if (plan && (yield* installSnapshot(disk, { repairCause, plan, disks, historyId, files, room, mayDiscard }))) {
+      if (
+        plan &&
+        (yield* installSnapshot(disk, { repairCause, plan, disks, incarnationId, files, room, mayDiscard }))
+      ) {
         return true;
       }
     }

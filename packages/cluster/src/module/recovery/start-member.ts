@@ -52,7 +52,7 @@ import { MemberLinks } from '../peers/member-links.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { type InspectedDisk, inspectDisk, originOf } from './inspect-disk.ts';
 import { createLog } from './install-snapshot.ts';
-import { findHistory } from './join-history.ts';
+import { findIncarnation } from './join-incarnation.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { FileRepair } from './repair-files.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
@@ -206,7 +206,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
       throw noSourceError(disk, repairCause, '');
     }
     acceptDisk(disk, info, verdict);
-    if (yield* polling(member, findHistory(disk, member))) {
+    if (yield* polling(member, findIncarnation(disk, member))) {
       yield* polling(member, repairFiles(disk, info));
       return;
     }

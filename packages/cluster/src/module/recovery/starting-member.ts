@@ -3,15 +3,21 @@
  * A member that has not started yet. It talks to the other members, but neither votes nor follows a leader.
  *
  * It asks them what is on their disks, answers the same question, and lets `planStart` decide how to go on.
- * `join-history.ts` and `repair-member.ts` carry out that decision.
+ * `join-incarnation.ts` and `repair-member.ts` carry out that decision.
  */
 
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { NO_HISTORY, type Survey } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory, planStart, type StartInfo, type StartPlan, type StartRow } from '../../consensus/plan-start.ts';
+import { NO_INCARNATION, type Survey } from '../../consensus/plan-rejoin.ts';
+import {
+  awaitsIncarnation,
+  planStart,
+  type StartInfo,
+  type StartPlan,
+  type StartRow,
+} from '../../consensus/plan-start.ts';
 import { refusalError } from '../../consensus/refusals.ts';
 import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { InboxHandlers } from '../peers/member-inbox.ts';
@@ -22,7 +28,7 @@ import { WaitReporter } from './wait-reporter.ts';
 /** The voters that run have answered after this many election timeouts. */
 const PATIENCE = 2;
 
-type Decision = Extract<StartPlan, { readonly historyId: number }>;
+type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 
 /** What the member tells the others about itself, besides what its record says. */
 type OwnReport = Partial<Pick<DiskReport, 'isFounding' | 'hasLostData'>>;
@@ -97,7 +103,7 @@ export class StartingMember {
     let disks: readonly DiskReport[] = [];
     return function* (this: StartingMember) {
       // A restored member withholds its disk id while it listens. It may decide only on answers from after that time.
-      if (awaitsHistory(memberFiles.record) || roster.voters.otherIds.length === 0) {
+      if (awaitsIncarnation(memberFiles.record) || roster.voters.otherIds.length === 0) {
         yield* this.listen();
       }
       // If the member waits for disk space, `RepairRoom` has reported that already.
@@ -108,7 +114,10 @@ export class StartingMember {
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
       disks = yield* survey.ask();
-      if (memberFiles.record.historyId === undefined && disks.every(({ historyId }) => historyId === NO_HISTORY)) {
+      if (
+        memberFiles.record.incarnationId === undefined &&
+        disks.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
+      ) {
         yield* this.listen();
       }
       this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
@@ -179,7 +188,7 @@ export class StartingMember {
     const { memberFiles } = this.#disk;
     const { stranger } = this.#peers.inbox;
     const { record } = memberFiles;
-    if (stranger !== undefined && record.historyId === undefined && record.stranger === undefined) {
+    if (stranger !== undefined && record.incarnationId === undefined && record.stranger === undefined) {
       memberFiles.change({ stranger });
     }
   }

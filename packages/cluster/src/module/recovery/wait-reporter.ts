@@ -4,8 +4,8 @@
 import { AeronError } from '@aeron/core/internal';
 import type { DiskReport } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { awaitsHistory, type StartRow } from '../../consensus/plan-start.ts';
+import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
+import { awaitsIncarnation, type StartRow } from '../../consensus/plan-start.ts';
 import { REMEDIES, remedyText } from '../../consensus/refusals.ts';
 import { fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -28,10 +28,10 @@ export class WaitReporter {
   report(repairCause: RepairCause | undefined, disks: readonly DiskReport[], row: StartRow | undefined): void {
     const { config, memberFiles, notice, onError, readiness, roster } = this.#dependencies;
     const silentIds = roster.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
-    const ids = new Set(disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY));
+    const ids = new Set(disks.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION));
     const text =
       ids.size > 1
-        ? `waits because the others belong to different clusters: historyIds=${[...ids].map(historyText)}`
+        ? `waits because the others belong to different clusters: incarnationIds=${[...ids].map(incarnationText)}`
         : `waits for other members: memberIds=${silentIds}`;
     const { origin } = memberFiles.record;
     const restoredIds = disks.flatMap(({ memberId, sourceId }) =>
@@ -45,11 +45,11 @@ export class WaitReporter {
     if (row === 'MAJORITY_LOST') {
       const lostIds = [
         roster.memberId,
-        ...disks.flatMap((disk) => (disk.historyId === NO_HISTORY || disk.hasLostData ? disk.memberId : [])),
+        ...disks.flatMap((disk) => (disk.incarnationId === NO_INCARNATION || disk.hasLostData ? disk.memberId : [])),
       ];
       const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
       onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
-    } else if (awaitsHistory(memberFiles.record)) {
+    } else if (awaitsIncarnation(memberFiles.record)) {
       const details = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
       const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
       onError(

@@ -10,7 +10,7 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
 import { configurationMessage } from '../../protocol/configuration-message.ts';
 import { type SessionDependencies, sessionEvent } from '../base/session-dependencies.ts';
@@ -170,7 +170,7 @@ export class BackupRequests {
       stream.send('MemberConfiguration', configurationMessage(roster, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,
-        historyId: memberFiles.record.historyId ?? NO_HISTORY,
+        incarnationId: memberFiles.record.incarnationId ?? NO_INCARNATION,
         diskId: memberFiles.record.diskId,
         directory: Buffer.from(config.servicesDirectoryName),
       }) &&

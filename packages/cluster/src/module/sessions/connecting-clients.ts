@@ -21,12 +21,12 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { historyIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
+import { incarnationIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
 import {
   type HostDependencies,
   introduction,
-  ownHistoryId,
+  ownIncarnationId,
   peerAllowance,
   sessionEvent,
   sessionQuotaBounds,
@@ -295,9 +295,10 @@ export class ConnectingClients {
     replacedId: number,
   ): Refusal | undefined {
     const { state, view, isForReaders = false } = this.#dependencies;
-    const historyId = ownHistoryId(this.#dependencies);
-    const wantsOtherHistory = historyId !== undefined && (historyIdOf(clientInfo) ?? historyId) !== historyId;
-    if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders || wantsOtherHistory) {
+    const incarnationId = ownIncarnationId(this.#dependencies);
+    const wantsOtherIncarnation =
+      incarnationId !== undefined && (incarnationIdOf(clientInfo) ?? incarnationId) !== incarnationId;
+    if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders || wantsOtherIncarnation) {
       return { code: EventCode.REDIRECT, detail: introduction(this.#dependencies, correlationId) };
     }
     if (majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {

@@ -15,9 +15,9 @@ import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
+import { AppliedEntries } from './applied-entries.ts';
 import { PolledAgent } from './polled-agent.ts';
 import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
-import { ServiceHistory } from './service-history.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
 import { type ModuleFactory, type ServiceFactory, SIMULATION_PROPERTIES } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
@@ -96,7 +96,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     const members = planMembers(hostNames);
     const services = (typeof service === 'function' ? [service] : service).map((create, serviceId) => ({
       create,
-      history: new ServiceHistory(serviceId, checksDeterminism, (error) => timeline.fail(error)),
+      appliedEntries: new AppliedEntries(serviceId, checksDeterminism, (error) => timeline.fail(error)),
     }));
     const given = Object.entries({ ...SIMULATION_PROPERTIES, ...options.properties });
     const properties = {
@@ -144,7 +144,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Number of log entries that the first service has handled. */
   get entryCount(): number {
-    return this.#setup.services[0]?.history.entryCount ?? 0;
+    return this.#setup.services[0]?.appliedEntries.entryCount ?? 0;
   }
 
   /**
@@ -203,13 +203,18 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Waits until all running members are in one term, and have applied all that any member has applied so far. */
   settle(): Promise<void> {
-    const goals = this.#setup.services.map(({ history }) => ({ history, count: history.entryCount }));
+    const goals = this.#setup.services.map(({ appliedEntries }) => ({
+      appliedEntries,
+      count: appliedEntries.entryCount,
+    }));
     return this.#wait('all running members to catch up', () => {
       const termId = this.leader?.leadershipTermId;
       const isLevel = ({ id, role, leadershipTermId }: SimulatedNode): boolean =>
         role !== undefined &&
         leadershipTermId === termId &&
-        goals.every(({ history, count }) => history.appliedCount(id) >= Math.min(count, history.entryCount));
+        goals.every(
+          ({ appliedEntries, count }) => appliedEntries.appliedCount(id) >= Math.min(count, appliedEntries.entryCount),
+        );
       return termId !== undefined && this.nodes.every((node) => !node.isRunning || isLevel(node));
     });
   }
@@ -361,8 +366,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * still agree.
    */
   permitLoss(isPermitted = true): void {
-    for (const { history } of this.#setup.services) {
-      history.permitsLoss = isPermitted;
+    for (const { appliedEntries } of this.#setup.services) {
+      appliedEntries.permitsLoss = isPermitted;
     }
   }
 

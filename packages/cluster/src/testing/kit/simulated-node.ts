@@ -9,8 +9,8 @@ import { healthOf } from '../../launcher/node-health.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
+import type { AppliedEntries } from './applied-entries.ts';
 import { type MemberCode, NodeProcess } from './node-process.ts';
-import type { ServiceHistory } from './service-history.ts';
 import type { ModuleFactory, ServiceFactory } from './simulation-options.ts';
 import type { Timeline } from './timeline.ts';
 
@@ -23,7 +23,7 @@ const electionStateName = enumNames(ELECTION_STATES);
 export interface NodeSetup<Service extends ClusteredService> {
   readonly timeline: Timeline;
   readonly properties: Readonly<Record<string, string>>;
-  readonly services: readonly { readonly create: ServiceFactory<Service>; readonly history: ServiceHistory }[];
+  readonly services: readonly { readonly create: ServiceFactory<Service>; readonly appliedEntries: AppliedEntries }[];
   readonly module: ModuleFactory | undefined;
   readonly allowsNodeFailures: boolean;
   readonly allowsServiceErrors: boolean;
@@ -277,9 +277,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   #createCode(): MemberCode {
-    const services = this.#setup.services.map(({ create, history }) => ({
+    const services = this.#setup.services.map(({ create, appliedEntries }) => ({
       service: create(),
-      observer: history.observer(this.id),
+      observer: appliedEntries.observer(this.id),
     }));
     this.#services = services.map(({ service }) => service);
     return { services, module: this.#setup.module?.(this.id) };

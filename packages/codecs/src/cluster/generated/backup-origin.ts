@@ -24,7 +24,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 /** The fields of BackupOrigin as a plain object. */
 export interface BackupOriginFields {
   readonly correlationId: number | bigint;
-  readonly historyId: number;
+  readonly incarnationId: number;
   readonly diskId: number;
   readonly directory: Uint8Array;
 }
@@ -80,11 +80,11 @@ export class BackupOriginFlyweight implements SbeFlyweight {
   }
 
   /** Identifies the cluster since it was founded or restored. 0: it has none. */
-  get historyId(): number {
+  get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
 
-  set historyId(value: number) {
+  set incarnationId(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
@@ -143,7 +143,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
   toObject(): BackupOriginFields {
     return {
       correlationId: this.correlationId,
-      historyId: this.historyId,
+      incarnationId: this.incarnationId,
       diskId: this.diskId,
       directory: this.directory.slice(),
     };
@@ -152,7 +152,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
   /** Sets all fields in the order of the schema. */
   set(values: BackupOriginFields): this {
     this.correlationId = values.correlationId;
-    this.historyId = values.historyId;
+    this.incarnationId = values.incarnationId;
     this.diskId = values.diskId;
     this.directory = values.directory;
     return this;

@@ -307,7 +307,7 @@ export class DiskReportFounders {
     }
   }
 
-  /** A disk that has begun the history of the sender from that backup. */
+  /** A disk that has begun the incarnation of the sender from that backup. */
   get diskId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
@@ -358,7 +358,7 @@ export interface DiskReportFields {
   readonly hasReferencePeer: boolean;
   readonly logLeadershipTermId: number;
   readonly diskId: number;
-  readonly historyId: number;
+  readonly incarnationId: number;
   readonly hasLostData: boolean;
   readonly isFounding: boolean;
   readonly sourceId: number;
@@ -513,11 +513,11 @@ export class DiskReportFlyweight implements SbeFlyweight {
   }
 
   /** Identifies the cluster since it was founded or restored. 0: it has none. */
-  get historyId(): number {
+  get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 72);
   }
 
-  set historyId(value: number) {
+  set incarnationId(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 72, value);
   }
 
@@ -530,7 +530,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 80, value ? 1 : 0);
   }
 
-  /** The sender has restored or imported data, and waits for a history id. */
+  /** The sender has restored or imported data, and waits for an incarnation id. */
   get isFounding(): boolean {
     return this.buffer.getInt32(this.offset + 84) === 1;
   }
@@ -614,7 +614,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
       hasReferencePeer: this.hasReferencePeer,
       logLeadershipTermId: this.logLeadershipTermId,
       diskId: this.diskId,
-      historyId: this.historyId,
+      incarnationId: this.incarnationId,
       hasLostData: this.hasLostData,
       isFounding: this.isFounding,
       sourceId: this.sourceId,
@@ -638,7 +638,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.hasReferencePeer = values.hasReferencePeer;
     this.logLeadershipTermId = values.logLeadershipTermId;
     this.diskId = values.diskId;
-    this.historyId = values.historyId;
+    this.incarnationId = values.incarnationId;
     this.hasLostData = values.hasLostData;
     this.isFounding = values.isFounding;
     this.sourceId = values.sourceId;

@@ -21,7 +21,7 @@ const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of ModuleGreeting as a plain object. */
 export interface ModuleGreetingFields {
-  readonly historyId: number;
+  readonly incarnationId: number;
   readonly memberId: number;
   readonly voters: string;
   readonly endpoints: string;
@@ -71,11 +71,11 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
   }
 
   /** Identifies the cluster since it was founded or restored. 0: it has none. */
-  get historyId(): number {
+  get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
 
-  set historyId(value: number) {
+  set incarnationId(value: number) {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
@@ -181,7 +181,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
   /** A copy, which stays valid when the buffer is used again. */
   toObject(): ModuleGreetingFields {
     return {
-      historyId: this.historyId,
+      incarnationId: this.incarnationId,
       memberId: this.memberId,
       voters: this.voters,
       endpoints: this.endpoints,
@@ -191,7 +191,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
 
   /** Sets all fields in the order of the schema. */
   set(values: ModuleGreetingFields): this {
-    this.historyId = values.historyId;
+    this.incarnationId = values.incarnationId;
     this.memberId = values.memberId;
     this.voters = values.voters;
     this.endpoints = values.endpoints;

@@ -43,7 +43,7 @@ export class Clients {
   constructor(entrance: Entrance, onError: OnError) {
     this.#entrance = entrance;
     // Each of thousands of clients would report a restore. The requests that it ends get their own errors.
-    this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_HISTORY_CHANGED') || onError(error));
+    this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
   }
 
   /** @throws CallError. */

@@ -79,9 +79,11 @@ type Named = Pick<CallInput<'aeron.take'>, 'topic' | 'consumer'>;
 type Worker = Named & { readonly instance: number };
 type Held = { readonly lease: number; readonly id: number };
 
-/** Each consumer and each history counts its ids anew, so a receipt in the wrong place would end another message. */
+/**
+ * Each consumer and each incarnation counts its ids anew, so a receipt in the wrong place would end another message.
+ */
 function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
-  return mixText(0, `${transport.historyId()} ${topic} ${consumer}`) >>> 0;
+  return mixText(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
 }
 
 const take = route({

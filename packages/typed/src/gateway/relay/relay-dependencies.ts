@@ -41,7 +41,7 @@ export interface Entrance {
 export interface Upstream {
   /** Why no leader takes messages. Once it is defined, it stays so until `onLeader`. */
   readonly obstacle: string | undefined;
-  readonly historyId: string | undefined;
+  readonly incarnationId: string | undefined;
   /** The longest message that `offer` takes, in bytes. */
   readonly maxRequestLength: number;
   /** Asks for the session of a connection. The listener gets `onOpened` or `onClosed`. */

@@ -13,7 +13,7 @@ function start() {
   const upstream = {
     obstacle: undefined as string | undefined,
     hasRoom: true,
-    historyId: 'history',
+    incarnationId: 'incarnation',
     maxRequestLength: 100_000,
     openSession: () => true,
     closeSession: () => true,

@@ -232,12 +232,14 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   }
 
   onOpened(isNewSession: boolean): void {
-    const { historyId = null, maxRequestLength: upstreamLength } = this.#dependencies.sessions.upstream;
+    const { incarnationId = null, maxRequestLength: upstreamLength } = this.#dependencies.sessions.upstream;
     const maxRequestLength = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
     this.#state = 'ready';
     this.#leaderlessCount = 0;
     this.#maxRequestLength = maxRequestLength;
-    this.#send(encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, historyId, maxRequestLength }));
+    this.#send(
+      encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, incarnationId, maxRequestLength }),
+    );
   }
 
   onInterrupted(): void {

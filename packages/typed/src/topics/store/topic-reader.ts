@@ -28,7 +28,7 @@ const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
 /** An error names damage that goes on for up to this many blocks as one range. */
 const MAX_NAMED_GAP_COUNT = 32;
-const FOREIGN_PROBLEM = 'the bytes belong to another topic or history';
+const FOREIGN_PROBLEM = 'the bytes belong to another topic or incarnation';
 
 export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
 
@@ -144,7 +144,7 @@ export class TopicReader {
   /**
    * The place at which a loop begins. It never passes over a message without an error.
    *
-   * @throws Rejection MESSAGES_GONE, HISTORY_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
+   * @throws Rejection MESSAGES_GONE, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
    */
   locate(from: Start, consumer: string | null = null): KnownPlace {
     const { topic } = this;
@@ -160,7 +160,7 @@ export class TopicReader {
     }
     if (typeof from === 'object' && from.fingerprint !== undefined && from.offset >= topic.log.firstOffset) {
       const place = { offset: from.offset, fingerprint: from.fingerprint };
-      return this.#isInHistory(place) ? place : rejectOtherHistory(topic, place.offset, consumer);
+      return this.#isInIncarnation(place) ? place : rejectOtherIncarnation(topic, place.offset, consumer);
     }
     const offset = offsetOf(topic, from, consumer);
     this.#requireFingerprintAt(offset);
@@ -243,7 +243,7 @@ export class TopicReader {
   }
 
   /** The fingerprints among messages that were given up are unknown for good, so such a place is taken on trust. */
-  #isInHistory({ offset, fingerprint }: KnownPlace): boolean {
+  #isInIncarnation({ offset, fingerprint }: KnownPlace): boolean {
     if (offset > this.#log.nextOffset) {
       return false;
     }
@@ -386,7 +386,7 @@ export class TopicReader {
     return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
   }
 
-  /** Begins the repair. A scan notices pieces of another history only where they meet its own, or at the end. */
+  /** Begins the repair. A scan notices pieces of another incarnation only where they meet its own, or at the end. */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
     const name = this.#fileNameOf(segmentNumber);
@@ -467,12 +467,15 @@ function gapBetween(segmentNumber: number, start: Boundary, end: Boundary): Gap 
   };
 }
 
-function rejectOtherHistory({ name, log }: Topic, offset: number, consumer: string | null): never {
+function rejectOtherIncarnation({ name, log }: Topic, offset: number, consumer: string | null): never {
   const details = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
   const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
   const advice =
     consumer === null
       ? 'To go on, read from "start", "now" or a time'
       : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
-  return reject('HISTORY_CHANGED', `the topic has other messages before this place: ${details}. ${cause}. ${advice}`);
+  return reject(
+    'INCARNATION_CHANGED',
+    `the topic has other messages before this place: ${details}. ${cause}. ${advice}`,
+  );
 }

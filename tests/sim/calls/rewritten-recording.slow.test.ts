@@ -11,9 +11,9 @@ import { rowsFor } from './call-table.ts';
 
 const STREAM_ID = 1001;
 const SOURCE_CHANNEL = 'aeron:udp?endpoint=localhost:8010';
-const CHANGED = { reason: 'HISTORY_CHANGED' };
+const CHANGED = { reason: 'INCARNATION_CHANGED' };
 const OLD = ['a1', 'a2', 'a3'];
-/** The last message is the same in both histories, as a heartbeat is. */
+/** The last message is the same in both versions of the recording, as a heartbeat is. */
 const LOST = ['a4', 'a5', 'beat'];
 const GROWTHS = {
   'is shorter': ['b1'],
@@ -25,7 +25,7 @@ const GROWTHS = {
 jest.setTimeout(120_000);
 
 /** A recording with the messages OLD and LOST, and a copy of the archive from the time between them. */
-async function openHistory() {
+async function openScene() {
   const stage = await ArchiveStage.open();
   const connect = () =>
     stage.settle(
@@ -106,11 +106,11 @@ async function openHistory() {
   return { stage, client: () => archive, record, stop, accidents };
 }
 
-type History = Awaited<ReturnType<typeof openHistory>>;
+type Scene = Awaited<ReturnType<typeof openScene>>;
 /** Takes the next messages. Between two calls the reader does nothing. */
 type Take = (count: number) => Promise<string[]>;
 
-function taking({ stage }: History, messages: AsyncIterable<{ text(): string }>): Take {
+function taking({ stage }: Scene, messages: AsyncIterable<{ text(): string }>): Take {
   const iterator = messages[Symbol.asyncIterator]();
   return async (count) => {
     const texts: string[] = [];
@@ -122,11 +122,11 @@ function taking({ stage }: History, messages: AsyncIterable<{ text(): string }>)
 }
 
 /** A consumer that starts anew for each call, from a checkpoint that has been through JSON. */
-function restarting(history: History, stored: { text?: string | undefined } = {}): Take {
+function restarting(scene: Scene, stored: { text?: string | undefined } = {}): Take {
   const load = async (): Promise<Checkpoint | undefined> => stored.text && JSON.parse(stored.text);
   return (count) => {
     const texts: string[] = [];
-    const consumer = history.client().consume(0, { name: 'a', checkpoints: '/checkpoints', loadCheckpoint: load });
+    const consumer = scene.client().consume(0, { name: 'a', checkpoints: '/checkpoints', loadCheckpoint: load });
     const run = async (): Promise<string[]> => {
       for await (const message of consumer) {
         stored.text = JSON.stringify(consumer.checkpoint);
@@ -136,11 +136,11 @@ function restarting(history: History, stored: { text?: string | undefined } = {}
       }
       return texts;
     };
-    return history.stage.settle(run(), 10_000);
+    return scene.stage.settle(run(), 10_000);
   };
 }
 
-function persistent({ stage }: History): Take {
+function persistent({ stage }: Scene): Take {
   const subscription = PersistentSubscription.create({
     archive: { aeron: stage.connect(), messageTimeoutNs: '1s' },
     recordingId: 0,
@@ -161,10 +161,10 @@ function persistent({ stage }: History): Take {
 }
 
 /** The readers that stay open during an accident, and reconnect by themselves. */
-const RUNNING: Record<string, (history: History) => Take> = {
-  'ArchiveClient.replay': (history) => taking(history, history.client().replay(0, { end: 'never' })),
-  'Consumer.[Symbol.asyncIterator]': (history) =>
-    taking(history, history.client().consume(0, { name: 'b', checkpoints: '/checkpoints' })),
+const RUNNING: Record<string, (scene: Scene) => Take> = {
+  'ArchiveClient.replay': (scene) => taking(scene, scene.client().replay(0, { end: 'never' })),
+  'Consumer.[Symbol.asyncIterator]': (scene) =>
+    taking(scene, scene.client().consume(0, { name: 'b', checkpoints: '/checkpoints' })),
   PersistentSubscription: persistent,
 };
 
@@ -186,20 +186,20 @@ describe('a reader of a recording', () => {
     ['a restore', 'is longer'],
     ['a new archive', 'is longer'],
     ['a power failure', 'is longer'],
-  ] as [keyof History['accidents'], keyof typeof GROWTHS][];
+  ] as [keyof Scene['accidents'], keyof typeof GROWTHS][];
 
-  it.each(cases)('fails after %s if the new history %s, and can begin again', async (accident, growth) => {
-    const history = await openHistory();
+  it.each(cases)('fails after %s if the new recording %s, and can begin again', async (accident, growth) => {
+    const scene = await openScene();
     const stored: { text?: string | undefined } = {};
-    const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(history));
-    const readers = [restarting(history, stored), ...running];
+    const running = accident === 'a power failure' ? [] : Object.values(RUNNING).map((open) => open(scene));
+    const readers = [restarting(scene, stored), ...running];
     for (const take of readers) {
       expect(await take(6)).toEqual([...OLD, ...LOST]);
     }
-    await history.accidents[accident]();
-    await history.record(GROWTHS[growth]);
+    await scene.accidents[accident]();
+    await scene.record(GROWTHS[growth]);
     if (growth === 'has the same length') {
-      await history.stop();
+      await scene.stop();
     }
     for (const take of readers) {
       await expect(take(1)).rejects.toMatchObject(CHANGED);
@@ -215,14 +215,14 @@ describe('a reader of a recording', () => {
       ['a restart', 6],
       ['a restore', 3],
     ] as const) {
-      const history = await openHistory();
-      const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(history)) : [];
-      const readers = [restarting(history), ...running];
+      const scene = await openScene();
+      const running = accident === 'a restart' ? Object.values(RUNNING).map((open) => open(scene)) : [];
+      const readers = [restarting(scene), ...running];
       for (const take of readers) {
         await take(count);
       }
-      await history.accidents[accident]();
-      await history.record(['b1', 'b2']);
+      await scene.accidents[accident]();
+      await scene.record(['b1', 'b2']);
       for (const take of readers) {
         expect(await take(2)).toEqual(['b1', 'b2']);
       }
@@ -230,56 +230,56 @@ describe('a reader of a recording', () => {
   });
 
   it('fails also if it began at `now`, and has not got a message yet', async () => {
-    const history = await openHistory();
-    history.stage.host.disk.faults.syncMs = 0;
+    const scene = await openScene();
+    scene.stage.host.disk.faults.syncMs = 0;
     const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
     const abort = new AbortController();
     const first = taking(
-      history,
-      history.client().consume(0, { ...options, signal: abort.signal }),
+      scene,
+      scene.client().consume(0, { ...options, signal: abort.signal }),
     )(1).catch(() => 'ended');
-    await history.stage.advance(300);
+    await scene.stage.advance(300);
     abort.abort();
     expect(await first).toBe('ended');
-    await history.accidents['a truncation']();
-    await history.record(GROWTHS['is longer']);
-    await expect(taking(history, history.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
+    await scene.accidents['a truncation']();
+    await scene.record(GROWTHS['is longer']);
+    await expect(taking(scene, scene.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
   });
 
   it('fails when a new archive gives out the id of a finished recording later on', async () => {
-    const history = await openHistory();
-    const { stage } = history;
+    const scene = await openScene();
+    const { stage } = scene;
     const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };
     stage.host.disk.faults.syncMs = 0;
-    await history.stop();
+    await scene.stop();
     const abort = new AbortController();
     const first = taking(
-      history,
-      history.client().consume(0, { ...options, signal: abort.signal }),
+      scene,
+      scene.client().consume(0, { ...options, signal: abort.signal }),
     )(7).catch(() => 'ended');
     await stage.advance(600);
     abort.abort();
     await first;
-    await history.accidents['a new archive']();
-    await expect(taking(history, history.client().consume(0, options))(1)).rejects.toMatchObject({
+    await scene.accidents['a new archive']();
+    await expect(taking(scene, scene.client().consume(0, options))(1)).rejects.toMatchObject({
       reason: 'RECORDING_NOT_FOUND',
     });
-    await history.record(['b1']);
-    const second = taking(history, history.client().consume(0, options))(1).catch((error) => error);
+    await scene.record(['b1']);
+    const second = taking(scene, scene.client().consume(0, options))(1).catch((error) => error);
     expect(await second).toMatchObject({
       ...CHANGED,
       message: expect.stringContaining('delete /checkpoints/a.checkpoint'),
     });
     stage.platform().files.deleteFile('/checkpoints/a.checkpoint');
-    expect(await taking(history, history.client().consume(0, options))(1)).toEqual(['b1']);
+    expect(await taking(scene, scene.client().consume(0, options))(1)).toEqual(['b1']);
   });
 });
 
 it.each([...Object.keys(GROWTHS), 'continues the old one'])(
-  'a replication compares its copy with a history that %s',
+  'a replication compares its copy with a recording that %s',
   async (growth) => {
-    const history = await openHistory();
-    const { stage } = history;
+    const scene = await openScene();
+    const { stage } = scene;
     const controlChannel = 'aeron:udp?endpoint=localhost:8110';
     stage.host.disk.faults.syncMs = 0;
     await stage.startOtherArchive({ controlChannel, localControlStreamId: 110 });
@@ -294,14 +294,14 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
       await stage.advance(100);
       return outcomes.join();
     };
-    await history.stop();
+    await scene.stop();
     expect(await replicate()).toBe('ended');
     const texts = GROWTHS[growth as keyof typeof GROWTHS] as string[] | undefined;
     if (texts !== undefined) {
-      await history.accidents['a truncation']();
+      await scene.accidents['a truncation']();
     }
-    await history.record(texts ?? ['b1']);
-    await history.stop();
+    await scene.record(texts ?? ['b1']);
+    await scene.stop();
     // The comparison and the replication use this port one after the other.
     const fixedPort = {
       replicationChannel: 'aeron:udp?endpoint=localhost:8200',
@@ -310,7 +310,7 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
     };
     expect(await replicate(0, fixedPort)).toMatch(texts === undefined ? /^ended$/ : /does not continue recording 0/);
     const copied = [...OLD, ...LOST, ...(texts === undefined ? ['b1'] : [])];
-    expect(await taking(history, other.replay(0))(copied.length)).toEqual(copied);
+    expect(await taking(scene, other.replay(0))(copied.length)).toEqual(copied);
     expect(await stage.settle(other.getStopPosition(0))).toBe(64 * copied.length);
   },
 );
@@ -338,7 +338,7 @@ it('a reader of events fails after a restore unless the backup has all that it h
     cluster.permitLoss();
     await stage.restoreAll();
     const other = await connect();
-    const changed = { code: 'HISTORY_CHANGED' };
+    const changed = { code: 'INCARNATION_CHANGED' };
     await expect(next(other.events.read({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
     for (const id of [11, 12, 13]) {
       await other.transfer(pay(id));

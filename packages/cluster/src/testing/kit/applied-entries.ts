@@ -27,7 +27,7 @@ interface EntryRecord extends EntryAccount {
   readonly next: EntryRecord[];
 }
 
-export class ServiceHistory {
+export class AppliedEntries {
   permitsLoss = false;
   readonly #serviceId: number;
   readonly #checksDeterminism: boolean;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What `restore`, `force-new-cluster` and `salvage` share: they name the members that are to begin a new history with
- * the data in a directory. The members do that at their next start, unless they hear the old cluster. See ADR 216.
+ * What `restore`, `force-new-cluster` and `salvage` share: they name the members that are to begin a new incarnation
+ * with the data in a directory. The members do that at their next start, unless they hear the old cluster. See ADR 216.
  */
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
@@ -12,8 +12,8 @@ import type { NewTerm } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
-export interface NewHistory {
-  /** See `HistoryOrigin`. */
+export interface NewIncarnation {
+  /** See `IncarnationOrigin`. */
   readonly sourceId: number;
   readonly configuration: MemberConfiguration;
   /** The log is known to be committed up to here. */
@@ -22,12 +22,12 @@ export interface NewHistory {
   readonly isElsewhere?: boolean;
 }
 
-/** A history whose only member is the one of the record. */
-export function historyOfOne(
+/** An incarnation whose only member is the one of the record. */
+export function incarnationOfOne(
   { platform }: ClusterToolCall,
   { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
   logPosition: number,
-): NewHistory {
+): NewIncarnation {
   const termId = Math.max(vote.candidateTermId, latestTermId, configuration.termId);
   const members = configuration.members.flatMap((each) =>
     each.id === memberId ? { ...each, role: 'voter' as const } : [],
@@ -40,16 +40,16 @@ export function historyOfOne(
 }
 
 /** It is one change of the record. @param editLog and `changes`: see `MemberFiles.change`. */
-export function prepareHistory(
+export function prepareIncarnation(
   { platform }: ClusterToolCall,
   files: MemberFiles,
-  { configuration, isElsewhere, logPosition, sourceId }: NewHistory,
+  { configuration, isElsewhere, logPosition, sourceId }: NewIncarnation,
   editLog?: () => void,
   changes: Parameters<MemberFiles['change']>[0] = {},
 ): void {
   // Configurations are ordered by their terms, and the log of a backup may end before the term of its members.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
-  const forgotten = { historyId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
+  const forgotten = { incarnationId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
   const origin = { sourceId, founderDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
   files.change({ ...forgotten, ...changes, origin, configuration }, editLog);
 }
@@ -80,22 +80,22 @@ export function replaceEntries(
   }
 }
 
-export function describeHistory(
+export function describeIncarnation(
   { print }: ClusterToolCall,
-  { configuration, isElsewhere, logPosition }: NewHistory,
+  { configuration, isElsewhere, logPosition }: NewIncarnation,
 ): void {
   const addresses = configuration.members.flatMap((each) => (each.role === 'voter' ? addressOf(memberWith(each)) : []));
   const start =
     addresses.length === 1
       ? 'when its only voter starts'
       : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters run with this backup`;
-  print(`A new history begins ${start}: voters=${addresses.join(' ')}`);
+  print(`A new incarnation begins ${start}: voters=${addresses.join(' ')}`);
   print(
     `Calls that were answered after logPosition=${logPosition} may be lost. Calls that were never answered may take effect.`,
   );
-  print('Consumers that have read lost events get HISTORY_CHANGED.');
+  print('Consumers that have read lost events get INCARNATION_CHANGED.');
   const stop = isElsewhere ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(
-    `${stop} all members of the old history first, and never start their directories again: they could go on serving.`,
+    `${stop} all members of the old incarnation first, and never start their directories again: they could go on serving.`,
   );
 }

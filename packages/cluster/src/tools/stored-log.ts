@@ -14,7 +14,7 @@ import { refuseArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
 /** Where a replay can begin. */
-export interface HistoryStart {
+export interface ReplayStart {
   readonly logPosition: number;
   readonly time: number;
   /** Undefined at the start of the first log. */
@@ -23,20 +23,20 @@ export interface HistoryStart {
     | undefined;
 }
 
-export class StoredHistory {
+export class StoredLog {
   /** Oldest first. There is at least one. */
-  readonly starts: readonly HistoryStart[];
+  readonly starts: readonly ReplayStart[];
   /** The cluster directory of the member. Undefined for a directory of restore points. */
   readonly clusterDirectory: string | undefined;
   readonly #log: StoredRecording;
   /** Infinity for a backup that still grows. It copies only what is committed. */
   readonly #endPosition: number;
 
-  /** @throws AeronError INVALID_ARGUMENT if the directory has no history; FILE_ACCESS. */
+  /** @throws AeronError INVALID_ARGUMENT if the directory has no log; FILE_ACCESS. */
   constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
     if (settings.pointId !== undefined || files.kind(`${given}/points`) === 'directory') {
       refuseArchiveDirectory(given, settings);
-      const { starts, log } = historyOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
+      const { starts, log } = logOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
       this.starts = starts;
       this.#log = log;
       this.#endPosition = log.stopPosition;
@@ -87,7 +87,7 @@ export class StoredHistory {
   }
 
   /** The newest start that is not after the position. @throws AeronError INVALID_ARGUMENT if that is not retained. */
-  startFor(logPosition: number): HistoryStart {
+  startFor(logPosition: number): ReplayStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
       const details = `position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
@@ -122,7 +122,7 @@ export function archiveDirectoryOf(files: Files, directory: string, named: strin
 }
 
 /** A point, and the earlier ones as far back as the log has no gap. */
-function historyOfPoints(backup: BackupDirectory, pointId: number | undefined) {
+function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   const last = choosePoint(backup, { pointId });
   const chain = [last];
   for (const point of backup.points.toReversed()) {
@@ -132,7 +132,7 @@ function historyOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   }
   const points = chain.filter(({ log }, index) => log.startPosition !== chain[index + 1]?.log.startPosition);
   const starts = points.map(
-    ({ files, log, snapshots: [, service] }): HistoryStart => ({
+    ({ files, log, snapshots: [, service] }): ReplayStart => ({
       logPosition: log.startPosition,
       time: service?.timestamp ?? 0,
       readSnapshot:
@@ -152,7 +152,7 @@ function historyOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   return { starts, log: { startPosition: starts[0]?.logPosition ?? 0, stopPosition: last.log.stopPosition, messages } };
 }
 
-/** The value of `--to` for the commands that replay a history. @throws AeronError INVALID_ARGUMENT for a time. */
+/** The value of `--to` for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT for a time. */
 export function toPositionOf({ settings }: ClusterToolCall): number {
   if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
     throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);

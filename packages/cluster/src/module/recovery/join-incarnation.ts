@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Makes a member part of a cluster: it finds out which incarnation its data belongs to, and stores the id of that one.
+ */
+
+import type { Task } from '@aeron/core/internal';
+import { type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
+import { incarnationText, NO_INCARNATION, type Survey } from '../../consensus/plan-rejoin.ts';
+import { awaitsIncarnation } from '../../consensus/plan-start.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { StartingMember } from './starting-member.ts';
+
+const NO_SURVEY: Survey<DiskReport> = {
+  disks: [],
+  waitedMs: 0,
+  hasReferenceMember: false,
+  leadershipTermId: NULL_VALUE,
+};
+
+/**
+ * For a member that keeps its disk. It ends at once if the record names an incarnation. Otherwise it asks the other
+ * members until it can join their incarnation, or bootstrap a new one with them.
+ *
+ * @returns false if the member needs a repair after all. @throws ConfigurationError if it refuses to start.
+ */
+export function* findIncarnation(dependencies: ModuleDependencies, member: StartingMember): Task<boolean> {
+  const { record } = dependencies.memberFiles;
+  const { origin } = record;
+  const isAwaited = awaitsIncarnation(record);
+  const nextSurvey = member.beginSurveys({ isFounding: record.incarnationId === undefined }, undefined);
+  let decision = member.decide(NO_SURVEY, undefined);
+  while (decision === undefined) {
+    decision = member.decide(yield* nextSurvey(), undefined);
+  }
+  const { action, founderDiskIds = [], incarnationId } = decision;
+  const reason = 'it was restored after the others had begun their incarnation';
+  joinIncarnation(dependencies, incarnationId, {
+    ...(isAwaited && origin && { origin: { ...origin, founderDiskIds } }),
+    ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),
+  });
+  return action !== 'repair';
+}
+
+/**
+ * Stores the id of the incarnation that the member has bootstrapped or joined.
+ * @param more is stored in the same step.
+ */
+export function joinIncarnation(
+  { config, memberFiles, notice }: ModuleDependencies,
+  incarnationId: number,
+  more: Parameters<ModuleDependencies['memberFiles']['change']>[0] = {},
+): void {
+  if (incarnationId !== memberFiles.record.incarnationId) {
+    memberFiles.change({
+      incarnationId,
+      stranger: undefined,
+      ...more,
+      ...(incarnationId === NO_INCARNATION && { origin: undefined }),
+    });
+    if (incarnationId !== NO_INCARNATION) {
+      notice(
+        `member ${config.clusterMemberId} belongs to the cluster with incarnationId=${incarnationText(incarnationId)}`,
+      );
+    }
+  }
+}
