@@ -156,15 +156,15 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
 });
 
 it('serve tells why a member is refused, also if its service first notices the end of the media driver @nightly', async () => {
-  const [founder, self] = [await freeAddress(), await freeAddress()];
-  const member = start([founder], 0);
+  const [initialMember, self] = [await freeAddress(), await freeAddress()];
+  const member = start([initialMember], 0);
   await printed(member, /leads/);
   const directory = join(folder, 'refused');
   const properties = propertiesOf(directory);
   const errors: string[] = [];
   const serving = serve(counter, {
     self,
-    join: founder,
+    join: initialMember,
     directory,
     properties,
     errorHandler: (e) => errors.push(`${e}`),

@@ -193,7 +193,7 @@ async function run(directory: string): Promise<void> {
   await settle(3);
   assert.equal(linesWith('has an empty volume').length, 1);
 
-  assert.equal(linesWith('founds the cluster').length, 1);
+  assert.equal(linesWith('bootstraps the cluster').length, 1);
   assert.equal(new Set(linesWith('incarnationId=').map((line) => line.split('=').at(-1))).size, 1);
   assert.deepEqual(kubelet.incidents, []);
 }

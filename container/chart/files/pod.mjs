@@ -22,7 +22,7 @@ const index = Number(env.POD_INDEX);
 const setName = env.POD_NAME.slice(0, env.POD_NAME.lastIndexOf('-'));
 const [, domain, port] = /^[^.]+\.(.+):(\d+)$/.exec(env.MEMBER_SELF);
 const directory = `${env.MEMBER_DIRECTORY}/cluster`;
-const founderFile = `${directory}/founder.txt`;
+const bootstrapFile = `${directory}/bootstrap.txt`;
 const namespace = readFileSync(`${ACCOUNT}/namespace`, 'utf8');
 const log = (text) => console.error(`pod ${env.POD_NAME} ${text}`);
 const ingressOf = (pod) => `${setName}-${pod}.${domain}:${Number(port) + INGRESS_PORT_OFFSET}`;
@@ -92,14 +92,14 @@ function hasRecord() {
   return existsSync(`${directory}/member-state-0.dat`);
 }
 
-/** @returns ingress endpoints. They are empty only for the founder. */
+/** @returns ingress endpoints. They are empty only for the initial member. */
 async function membersToJoin() {
-  if (index === 0 && (await isFounder())) {
-    log('founds the cluster');
+  if (index === 0 && (await isInitialMember())) {
+    log('bootstraps the cluster');
     return [];
   }
   const count = Math.max(await replicas().catch(() => 0), index + 1, 2);
-  // With its own endpoint among them, a founder that is still alone goes on.
+  // With its own endpoint among them, an initial member that is still alone goes on.
   return Array.from({ length: count }, (_, pod) => ingressOf(pod));
 }
 
@@ -107,13 +107,13 @@ async function membersToJoin() {
  * Only one volume may ever found the cluster: the one whose token is in a ConfigMap, which can be created only once.
  * An empty volume that comes later has another token.
  */
-async function isFounder() {
+async function isInitialMember() {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const token = (existsSync(founderFile) && readFileSync(founderFile, 'utf8')) || randomUUID();
-  if (!existsSync(founderFile) || readFileSync(founderFile, 'utf8') !== token) {
-    writeFileSync(founderFile, token, { flush: true });
+  const token = (existsSync(bootstrapFile) && readFileSync(bootstrapFile, 'utf8')) || randomUUID();
+  if (!existsSync(bootstrapFile) || readFileSync(bootstrapFile, 'utf8') !== token) {
+    writeFileSync(bootstrapFile, token, { flush: true });
   }
-  const [path, name] = [`/api/v1/namespaces/${namespace}/configmaps`, `${setName}-founded`];
+  const [path, name] = [`/api/v1/namespaces/${namespace}/configmaps`, `${setName}-bootstrapped`];
   const labels = { 'app.kubernetes.io/name': 'aeron-cluster', 'app.kubernetes.io/instance': setName };
   try {
     const claim = await api(path, { metadata: { name, labels }, immutable: true, data: { token } }).catch((error) =>
@@ -129,7 +129,7 @@ async function isFounder() {
     }
     throw error;
   }
-  rmSync(founderFile);
+  rmSync(bootstrapFile);
   if (!hasRecord()) {
     log(`has an empty volume, and joins the other members. To begin a new cluster, delete the ConfigMap ${name}`);
   }
@@ -144,7 +144,7 @@ async function watch(member) {
     try {
       const { isReady, leadershipTermId, role } = await health();
       if (isReady) {
-        rmSync(founderFile, { force: true }); // from now on, a damaged directory is repaired by the others
+        rmSync(bootstrapFile, { force: true }); // from now on, a damaged directory is repaired by the others
       }
       if (isRemoved()) {
         member.kill('SIGTERM'); // an application may outlive its member

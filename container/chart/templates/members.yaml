@@ -94,7 +94,7 @@ spec:
             - { name: MEMBER_SELF, value: '{{ $host }}:{{ .Values.port }}' }
             - { name: MEMBER_DIRECTORY, value: /var/lib/aeron-cluster/member }
             - { name: MEMBER_HEALTH, value: '0.0.0.0:{{ .Values.healthPort }}' }
-            # The same for `aeron-cluster node`. Only the founder keeps this id.
+            # The same for `aeron-cluster node`. Only the initial member keeps this id.
             - { name: AERON_CLUSTER_MEMBERS, value: '0,{{ join "," $endpoints }}' }
             - { name: AERON_CLUSTER_DIR, value: $(MEMBER_DIRECTORY)/cluster }
             - { name: AERON_ARCHIVE_DIR, value: $(MEMBER_DIRECTORY)/archive }

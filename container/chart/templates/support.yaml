@@ -44,7 +44,7 @@ metadata:
   labels: {{- include "aeron.labels" . | nindent 4 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ .Release.Name | quote }}], verbs: [get] }
-  - { apiGroups: [''], resources: [configmaps], resourceNames: [{{ .Release.Name }}-founded], verbs: [get] }
+  - { apiGroups: [''], resources: [configmaps], resourceNames: [{{ .Release.Name }}-bootstrapped], verbs: [get] }
   # Kubernetes can't limit this verb to one name.
   - { apiGroups: [''], resources: [configmaps], verbs: [create] }
 ---

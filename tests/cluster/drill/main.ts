@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What an operator does over the years, on real nodes under load. The cluster begins with one member, grows to three,
- * and replaces its founder. After each step the client checks that no confirmed message is lost or doubled. Build the
- * packages first:
+ * and replaces its initial member. After each step the client checks that no confirmed message is lost or doubled.
+ * Build the packages first:
  *
  *     npm run script -- tests/cluster/drill/main.ts
  */
@@ -34,7 +34,7 @@ await step('the cluster grows to three members', async () => {
   await addMember();
 });
 
-await step('the founder is replaced', async () => {
+await step('the initial member is replaced', async () => {
   await addMember();
   const ended = nodes.expectEnd(0);
   await onMember(1, 'remove-member', '0');
@@ -100,7 +100,7 @@ async function step(title: string, act: () => Promise<void>): Promise<void> {
   console.log(`  all members have the same ${await ledger.checkMembers(memberIds)} messages`);
 }
 
-/** A member that has joined names only itself, and keeps `join`, also with the founder in it. */
+/** A member that has joined names only itself, and keeps `join`, also with the initial member in it. */
 function joining({ endpoints, members }: ClusterNodes, id: number): Record<string, string> {
   const others = endpoints.filter((_, other) => other !== id).map(([ingress]) => ingress);
   return { 'aeron.cluster.members': members.split('|')[id] ?? '', 'aeron.cluster.join': others.join() };

@@ -99,7 +99,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
     }
     await goOnFrom(site, machine, printed);
   },
-  FOUND({ site }) {
+  BOOTSTRAP({ site }) {
     site.promised = [];
     site.members.map((each) => Object.assign(each, { peers: site.addresses }));
     return site.restart(site.members, ({ node }) => node.wipeDisk());
@@ -111,7 +111,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   OWN_ADDRESS: ({ site, machine, text }) => site.restart([machine], () => machine.moveTo(detailOf('address', text))),
   UNSET_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: [] })),
   UPDATE_JOIN: ({ site, machine }) => site.restart([machine], () => Object.assign(machine, { join: site.addresses })),
-  NAME_FOUNDERS: ({ site, machine }) =>
+  NAME_INITIAL_MEMBERS: ({ site, machine }) =>
     site.restart([machine], () => Object.assign(machine, { peers: site.addresses })),
   NAME_PEERS: ({ site }) => site.restart(site.members, (each) => Object.assign(each, { peers: site.addresses })),
   TRUST_FILES({ site, machine, text }) {

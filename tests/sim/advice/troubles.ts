@@ -83,11 +83,11 @@ const REFUSAL_CAUSES: Record<keyof typeof REFUSALS, Cause> = {
   OWN_CLUSTER: {
     sizes: [1],
     async provoke(site, machine, step) {
-      const founder = step === 'JOIN' ? addMachine(site) : machine;
-      founder.start();
-      await site.cluster.until(() => founder.node.isReady);
-      founder.join = [founder === machine ? machine.nextAddress() : machine.address];
-      await site.restart([founder]);
+      const initialMember = step === 'JOIN' ? addMachine(site) : machine;
+      initialMember.start();
+      await site.cluster.until(() => initialMember.node.isReady);
+      initialMember.join = [initialMember === machine ? machine.nextAddress() : machine.address];
+      await site.restart([initialMember]);
     },
   },
   CLAIMED: {

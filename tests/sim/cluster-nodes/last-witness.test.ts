@@ -141,7 +141,7 @@ it('at sync level 0, a member with the only snapshot of a lost log raises an ala
     { 'aeron.archive.file.sync.level': '0' },
   ));
 
-it('a member with an empty disk founds no new cluster with one that has only seen the first election', () =>
+it('a member with an empty disk bootstraps no new cluster with one that has only seen the first election', () =>
   run(
     async (cluster, [leader, witness, lagging]) => {
       // The kit starts a script after the first entry, so the cluster begins again here.

@@ -74,20 +74,20 @@ it('a change is refused if a voter has stopped just before the request', () =>
 
 it('a machine that is set up as a standby gets no vote by the way in which it was added', () =>
   run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
-    const [founder] = cluster.nodes as [Node];
+    const [initialMember] = cluster.nodes as [Node];
     const standby = cluster.addNode({ standby: true });
     const start = async (): Promise<string | undefined> => {
       standby.start();
       await cluster.until(() => !standby.isRunning || standby.isReady);
       return standby.failure?.message;
     };
-    await tool(cluster, founder, 'add-member', standby.address);
+    await tool(cluster, initialMember, 'add-member', standby.address);
     expect(await start()).toContain('would vote');
-    expect(await tool(cluster, founder, 'add-member', standby.address, 'standby')).toContain('is no standby');
+    expect(await tool(cluster, initialMember, 'add-member', standby.address, 'standby')).toContain('is no standby');
 
-    await tool(cluster, founder, 'remove-member', standby.address);
+    await tool(cluster, initialMember, 'remove-member', standby.address);
     const [, args = ''] = /add-member (.*)$/.exec((await start()) ?? '') ?? [];
-    await tool(cluster, founder, 'add-member', ...args.split(' '));
+    await tool(cluster, initialMember, 'add-member', ...args.split(' '));
     expect([await start(), await roles(client)]).toEqual([undefined, 'voter,standby']);
   }));
 
@@ -96,72 +96,72 @@ it.each([
   ['the only voter', true],
 ])('a member whose record goes back to the time when it was %s does not remove the others', (_, hasLearner) =>
   run({ nodes: 1, allowsNodeFailures: true }, async (cluster, client) => {
-    const [founder] = cluster.nodes as [Node];
+    const [initialMember] = cluster.nodes as [Node];
     if (hasLearner) {
       await client.addMember('node1:9100');
     }
     await count(client);
-    const older = founder.disk.copy('/data/cluster/member-state-0.dat');
+    const older = initialMember.disk.copy('/data/cluster/member-state-0.dat');
     await addVoter(cluster, client);
     await addVoter(cluster, client);
-    await founder.stop();
-    // The founder will commit new terms alone. It keeps its log until the log of the others is at least as long.
+    await initialMember.stop();
+    // The initial member will commit new terms alone. It keeps its log until the log of the others is at least as long.
     for (let i = 0; i < 10; i++) {
       await count(client);
     }
     const answered = await count(client);
 
-    founder.disk.restore(older);
-    founder.disk.delete('/data/cluster/member-state-1.dat');
-    cluster.partition(founder);
+    initialMember.disk.restore(older);
+    initialMember.disk.delete('/data/cluster/member-state-1.dat');
+    cluster.partition(initialMember);
     cluster.permitLoss(); // it can't know that it is not alone
     // Each start raises its term.
     for (let i = 0; i < 2; i++) {
-      founder.kill();
-      founder.start();
-      await cluster.until(() => !founder.isRunning || founder.isReady);
+      initialMember.kill();
+      initialMember.start();
+      await cluster.until(() => !initialMember.isRunning || initialMember.isReady);
     }
     cluster.heal();
     await cluster.throughout(2000, () =>
       expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
     );
     await expectCount(cluster, answered);
-    expect(hasReported(founder, 'has gone back')).toBe(true);
+    expect(hasReported(initialMember, 'has gone back')).toBe(true);
   }),
 );
 
 it('a removed member that is started again does not repair a member with its old state', () =>
   run({ nodes: 2, allowsNodeFailures: true }, async (cluster, client) => {
-    const [founder, removed] = cluster.nodes as [Node, Node];
+    const [initialMember, removed] = cluster.nodes as [Node, Node];
     await client.removeMember(removed.id);
     await cluster.until(() => !removed.isRunning);
     await addVoter(cluster, client);
     await addVoter(cluster, client);
     const answered = await count(client);
 
-    founder.kill();
-    founder.wipeDisk();
-    cluster.partition(founder, removed);
+    initialMember.kill();
+    initialMember.wipeDisk();
+    cluster.partition(initialMember, removed);
     removed.start();
-    founder.start();
+    initialMember.start();
     await cluster.until(() => removed.failure !== undefined);
     expect(removed.failure?.message).toContain('was removed');
-    await cluster.throughout(5000, () => expect(founder.role).toBeUndefined());
+    await cluster.throughout(5000, () => expect(initialMember.role).toBeUndefined());
 
-    founder.kill();
-    founder.properties['aeron.cluster.join'] = 'node2:9202';
+    initialMember.kill();
+    initialMember.properties['aeron.cluster.join'] = 'node2:9202';
     cluster.heal();
-    founder.start();
-    await cluster.until(() => founder.isReady && founder.service.count === answered);
+    initialMember.start();
+    await cluster.until(() => initialMember.isReady && initialMember.service.count === answered);
   }));
 
 it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data @nightly', () =>
   run({ nodes: 2 }, async (cluster, client) => {
-    const [founder, removed] = cluster.nodes as [Node, Node];
+    const [initialMember, removed] = cluster.nodes as [Node, Node];
     const answered = await count(client);
     await client.removeMember(removed.id);
     await cluster.until(() => !removed.isRunning);
-    founder.kill();
+    initialMember.kill();
     cluster.permitLoss();
     await tool(cluster, removed, 'force-new-cluster');
     expect(removed.disk.files()).not.toContain('/data/cluster/removed.txt');

@@ -67,7 +67,7 @@ async function expectService(cluster: Cluster, client: ClusterClient): Promise<v
 
 it('one member grows to three, and all are replaced, while a client keeps its session @nightly', () =>
   run({ nodes: 1 }, async (cluster, client) => {
-    const [founder] = cluster.nodes as [Node];
+    const [initialMember] = cluster.nodes as [Node];
     const { clusterSessionId } = client.session ?? {};
     await count(client);
     await cluster.snapshot();
@@ -78,14 +78,14 @@ it('one member grows to three, and all are replaced, while a client keeps its se
     expect([await roles(client), second.service.count]).toEqual(['0:voter 1:voter 2:voter', 3]);
 
     // The leader removes itself, by its own tool. Then it stays out.
-    expect(await tool(cluster, founder, 'remove-member', '0')).toEqual([0, expect.stringContaining('removed')]);
-    await cluster.until(() => !founder.isRunning);
+    expect(await tool(cluster, initialMember, 'remove-member', '0')).toEqual([0, expect.stringContaining('removed')]);
+    await cluster.until(() => !initialMember.isRunning);
     await expectService(cluster, client);
     const { leadershipTermId } = await cluster.awaitLeader();
-    founder.disk.delete('/data/cluster/removed.txt'); // as if it had not heard of its removal
-    founder.start();
-    await cluster.until(() => !founder.isRunning);
-    expect([founder.failure, cluster.leader?.leadershipTermId]).toEqual([undefined, leadershipTermId]);
+    initialMember.disk.delete('/data/cluster/removed.txt'); // as if it had not heard of its removal
+    initialMember.start();
+    await cluster.until(() => !initialMember.isRunning);
+    expect([initialMember.failure, cluster.leader?.leadershipTermId]).toEqual([undefined, leadershipTermId]);
 
     await join(cluster, client);
     await client.removeMember(second.address);
@@ -93,7 +93,7 @@ it('one member grows to three, and all are replaced, while a client keeps its se
     await expect(client.removeMember(1)).rejects.toThrow('memberId=1, it was removed');
     expect([await roles(client), client.session?.clusterSessionId]).toEqual(['2:voter 3:voter', clusterSessionId]);
 
-    // The client was given only the founder's address.
+    // The client was given only the initial member's address.
     await cluster.until(() => !second.isRunning);
     const rest = cluster.nodes.filter(({ isRunning }) => isRunning);
     rest.map((node) => node.losePower());
@@ -202,7 +202,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member @nig
     dead.start();
     await cluster.until(() => !dead.isRunning);
     expect(dead.failure?.message).toContain('refusal=NOT_LISTED');
-    // The settings of this founder still name the old members.
+    // The settings of this initial member still name the old members.
     alive.wipeDisk();
     alive.start();
     await expectService(cluster, client);
@@ -263,7 +263,7 @@ it('by default a client may only list the members, and no member adds itself', (
     await cluster.until(() => !stranger.isRunning);
     expect(stranger.failure?.message).toContain('another cluster id');
 
-    const [founder] = cluster.nodes as [Node];
+    const [initialMember] = cluster.nodes as [Node];
     stranger.properties['aeron.cluster.id'] = '0';
     stranger.start();
     await cluster.until(() => !stranger.isRunning);
@@ -271,7 +271,7 @@ it('by default a client may only list the members, and no member adds itself', (
       expect.stringContaining('not authorised'),
       '0:voter',
     ]);
-    expect((await tool(cluster, founder, 'add-member', stranger.address, 'standby'))[0]).toBe(0);
+    expect((await tool(cluster, initialMember, 'add-member', stranger.address, 'standby'))[0]).toBe(0);
     stranger.start();
     await expectService(cluster, client);
     expect(await roles(client)).toBe('0:voter 1:standby');
@@ -283,10 +283,10 @@ it('with keys, only the key of a member adds members', () => {
     giveKeys(cluster);
   };
   return run({ nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster, client) => {
-    const [founder, added] = cluster.nodes as [Node, Node];
+    const [initialMember, added] = cluster.nodes as [Node, Node];
     await expect(client.removeMember(1)).rejects.toThrow('not authorised');
     await expectService(cluster, client);
-    expect([added.service.count, hasReported(founder, "can't join")]).toEqual([1, false]);
+    expect([added.service.count, hasReported(initialMember, "can't join")]).toEqual([1, false]);
   });
 });
 
@@ -298,15 +298,15 @@ it('with keys, nobody joins through an ingress that is open to clients without k
   };
   const options = { service: createCounter, seed: 1, stepMs: 8, log: () => undefined, allowsNodeFailures: true };
   return simulate({ ...options, nodes: 1, properties, prepare }, async (cluster) => {
-    const [founder, added] = cluster.nodes as [Node, Node];
+    const [initialMember, added] = cluster.nodes as [Node, Node];
     await cluster.until(() => !added.isRunning || added.isReady);
     expect(added.failure?.message).toContain('not authorised');
-    expect((await tool(cluster, founder, 'add-member', added.address))[0]).toBe(0);
+    expect((await tool(cluster, initialMember, 'add-member', added.address))[0]).toBe(0);
     await cluster.recover();
   });
 });
 
-it('founders that may have different member lists refuse a change, which would give all of them one list', () => {
+it('initial members that may have different member lists refuse a change, which would give all of them one list', () => {
   const prepare = ({ nodes }: SimulatedCluster): void => {
     for (const { id, properties } of nodes) {
       const port = 9003 + 100 * id;
@@ -329,24 +329,24 @@ it('a member that was joining an earlier cluster at the same addresses does not 
     hasId ||= line.includes('has joined the cluster');
   };
   return run({ nodes: 1, log }, async (cluster) => {
-    const [founder] = cluster.nodes as [Node];
+    const [initialMember] = cluster.nodes as [Node];
     const added = cluster.addNode();
     added.start();
     await cluster.until(() => hasId);
     added.kill();
-    founder.kill();
-    founder.wipeDisk();
+    initialMember.kill();
+    initialMember.wipeDisk();
     cluster.permitLoss();
-    founder.start();
+    initialMember.start();
     const { leadershipTermId } = await cluster.awaitLeader();
     added.start();
-    await cluster.throughout(2000, () => expect(founder.leadershipTermId).toBe(leadershipTermId));
-    const [, members] = await tool(cluster, founder, 'list-members');
-    expect([members, founder.leadershipTermId]).toEqual([expect.not.stringContaining('node1'), leadershipTermId]);
+    await cluster.throughout(2000, () => expect(initialMember.leadershipTermId).toBe(leadershipTermId));
+    const [, members] = await tool(cluster, initialMember, 'list-members');
+    expect([members, initialMember.leadershipTermId]).toEqual([expect.not.stringContaining('node1'), leadershipTermId]);
   });
 });
 
-describe('a founder that has lost its disk, and whose settings name no present member', () => {
+describe('an initial member that has lost its disk, and whose settings name no present member', () => {
   const withKeys = (cluster: SimulatedCluster): void => {
     cluster.addNode();
     cluster.addNode();
@@ -361,62 +361,65 @@ describe('a founder that has lost its disk, and whose settings name no present m
   ] as const;
   const starts = variants(STARTS, ([name]) => name === 'at once' || name === 'after a while, with keys');
 
-  it.each(starts)('founds no second cluster when it starts %s', (_, downMs, options) =>
+  it.each(starts)('bootstraps no second cluster when it starts %s', (_, downMs, options) =>
     run({ nodes: 1, allowsNodeFailures: true, ...options }, async (cluster, client) => {
-      const [founder] = cluster.nodes as [Node];
+      const [initialMember] = cluster.nodes as [Node];
       while (cluster.nodes.length < 3) {
         await join(cluster, client);
       }
       await cluster.poll(async () => (await roles(client)) === '0:voter 1:voter 2:voter');
       await count(client);
-      founder.kill();
-      founder.wipeDisk();
+      initialMember.kill();
+      initialMember.wipeDisk();
       await cluster.advance(downMs);
-      founder.start();
-      await cluster.until(() => founder.role === 'LEADER' || !founder.isRunning);
-      expect([founder.failure?.message, await count(client)]).toEqual([expect.stringContaining('refusal=CLAIMED'), 2]);
+      initialMember.start();
+      await cluster.until(() => initialMember.role === 'LEADER' || !initialMember.isRunning);
+      expect([initialMember.failure?.message, await count(client)]).toEqual([
+        expect.stringContaining('refusal=CLAIMED'),
+        2,
+      ]);
 
       // Their silence does not make it forget them, nor does a restart.
       const others = cluster.nodes.slice(1);
       others.map((node) => node.kill());
-      founder.start();
-      await cluster.until(() => founder.role === 'LEADER' || !founder.isRunning);
-      expect(founder.failure?.message).toContain('refusal=CLAIMED');
+      initialMember.start();
+      await cluster.until(() => initialMember.role === 'LEADER' || !initialMember.isRunning);
+      expect(initialMember.failure?.message).toContain('refusal=CLAIMED');
 
-      founder.properties[JOIN] = 'node1:9102';
+      initialMember.properties[JOIN] = 'node1:9102';
       await cluster.recover();
-      expect(founder.service.count).toBe(2);
+      expect(initialMember.service.count).toBe(2);
     }),
   );
 
-  it('founds none together with founders that were removed', () =>
+  it('bootstraps none together with initial members that were removed', () =>
     run({ nodes: 2, allowsNodeFailures: true }, async (cluster, client) => {
-      const founders = cluster.nodes.slice() as [Node, Node];
+      const initialMembers = cluster.nodes.slice() as [Node, Node];
       await join(cluster, client);
       await join(cluster, client);
       await client.removeMember(1);
       await count(client);
-      founders.map((node) => node.kill());
-      founders.map((node) => node.wipeDisk());
-      founders.map((node) => node.start());
-      await cluster.until(() => !founders[0].isRunning);
-      await cluster.throughout(6000, () => expect(founders.map(({ role }) => role)).not.toContain('LEADER'));
-      expect([founders[0].failure?.message, await count(client)]).toEqual([
+      initialMembers.map((node) => node.kill());
+      initialMembers.map((node) => node.wipeDisk());
+      initialMembers.map((node) => node.start());
+      await cluster.until(() => !initialMembers[0].isRunning);
+      await cluster.throughout(6000, () => expect(initialMembers.map(({ role }) => role)).not.toContain('LEADER'));
+      expect([initialMembers[0].failure?.message, await count(client)]).toEqual([
         expect.stringContaining('refusal=CLAIMED'),
         2,
       ]);
     }));
 });
 
-it('a directory that has founded a cluster of its own refuses to join another one', () =>
+it('a directory that has bootstrapped a cluster of its own refuses to join another one', () =>
   run({ nodes: 1, allowsNodeFailures: true }, async (cluster) => {
-    const [founder] = cluster.nodes as [Node];
-    await founder.stop();
-    founder.properties[JOIN] = 'node7:9002';
-    founder.start();
-    await cluster.until(() => !founder.isRunning || founder.isReady);
-    expect(founder.failure?.message).toContain('has founded a cluster of its own');
-    founder.properties[JOIN] = 'node7:9002,node0:9002';
+    const [initialMember] = cluster.nodes as [Node];
+    await initialMember.stop();
+    initialMember.properties[JOIN] = 'node7:9002';
+    initialMember.start();
+    await cluster.until(() => !initialMember.isRunning || initialMember.isReady);
+    expect(initialMember.failure?.message).toContain('has bootstrapped a cluster of its own');
+    initialMember.properties[JOIN] = 'node7:9002,node0:9002';
     await cluster.recover();
   }));
 

@@ -131,7 +131,7 @@ it('without any intact start, salvage changes nothing, and names the other ways'
     const node = await fillAndKill(stage);
     recordingsOf(node, /^[1-4]-0.rec$/).forEach((path) => void node.disk.delete(path));
     const { isDone, text } = await salvage(stage, node);
-    expect([isDone, text]).toEqual([false, expect.stringContaining(`${REMEDIES.RESTORE}. ${REMEDIES.FOUND}`)]);
+    expect([isDone, text]).toEqual([false, expect.stringContaining(`${REMEDIES.RESTORE}. ${REMEDIES.BOOTSTRAP}`)]);
     node.wipeDisk();
     node.start();
     expect(await (await stage.connect()).topics()).toEqual([]);

@@ -63,7 +63,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenTexts({
   CLUSTER_REACHABLE: { category: 'WARN', doc: 'The outage that CLUSTER_UNREACHABLE has reported is over.' },
   CLUSTER_INCARNATION_CHANGED: {
     category: 'ERROR',
-    doc: 'The client has changed to a cluster that was restored or founded anew. That cluster may lack what the old one has confirmed.',
+    doc: 'The client has changed to a cluster that was restored or bootstrapped again. That cluster may lack what the old one has confirmed.',
   },
   CLUSTER_CLOCK: {
     category: 'WARN',

@@ -48,7 +48,7 @@ export interface RequestLimits {
 }
 
 export function incarnationChangedError(incarnationId: string | undefined, lastIncarnationId: string): AeronError {
-  const problem = 'the cluster has another incarnation, because it was restored or founded anew';
+  const problem = 'the cluster has another incarnation, because it was restored or bootstrapped again';
   const details = `incarnationId=${incarnationId} lastIncarnationId=${lastIncarnationId}`;
   return new AeronError(
     'CLUSTER_INCARNATION_CHANGED',

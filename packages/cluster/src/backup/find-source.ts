@@ -11,7 +11,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
+import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { configurationOf } from '../protocol/configuration-message.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
@@ -89,7 +89,7 @@ export function* askMember(
     member,
     response,
     origin: origins[0],
-    configuration: configurations.get(memberId) ?? foundersOf(members),
+    configuration: configurations.get(memberId) ?? initialMembersOf(members),
   };
 }
 

@@ -103,7 +103,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The id that the cluster got when it was founded or last restored. It is undefined for a cluster with Java members.
+   * The id that the cluster got when it was bootstrapped or last restored. It is undefined for a cluster with Java
+   * members.
    */
   get incarnationId(): string | undefined {
     return this.#poller.link.known.incarnationId;

@@ -48,8 +48,8 @@ export interface ClusterClientEvents {
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
   sessionRestored: [session: ClusterSessionInfo, cause: SessionLossCause];
   /**
-   * The new session is with a cluster that was restored or founded anew, so confirmed messages may be missing. All
-   * waiting calls fail with this error. Without a listener, the error handler gets it.
+   * The new session is with a cluster that was restored or bootstrapped again, so confirmed messages may be missing.
+   * All waiting calls fail with this error. Without a listener, the error handler gets it.
    */
   incarnationChanged: [error: Error];
   /** An attempt to open another session has failed, or is overdue. The client keeps trying. */

@@ -17,11 +17,11 @@ export const electionSettings = settingsTable(
         'How long a member that starts waits for all others, before a majority is enough for an election. ' +
         'Unset: 60s, or 3s if it has a log, all members are ours, and the heartbeat timeout is unset too.',
     }),
-    foundingDelayNs: duration({
-      property: 'aeron.cluster.founding.delay',
+    bootstrapDelayNs: duration({
+      property: 'aeron.cluster.bootstrap.delay',
       default: '1s',
       min: '1s',
-      doc: 'How long a member listens for a running cluster that lists its address, before it founds a new one, begins a new incarnation, or leads as the only voter.',
+      doc: 'How long a member listens for a running cluster that lists its address, before it bootstraps a new one, begins a new incarnation, or leads as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',

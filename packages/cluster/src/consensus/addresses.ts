@@ -5,7 +5,7 @@
  * No quorum depends on an address. So a move needs no leader: the address with the higher count of moves wins.
  */
 import { type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
-import { type Configuration, type ConfiguredMember, foundingConfiguration } from './configuration.ts';
+import { type Configuration, type ConfiguredMember, initialConfiguration } from './configuration.ts';
 import { NULL_VALUE } from './messages.ts';
 
 export interface ListedMember extends ConfiguredMember {
@@ -22,13 +22,13 @@ export interface StoredMembership {
   readonly configuration: MemberConfiguration;
 }
 
-export function foundersOf(members: readonly ClusterMember[]): MemberConfiguration {
-  return foundingConfiguration(
+export function initialMembersOf(members: readonly ClusterMember[]): MemberConfiguration {
+  return initialConfiguration(
     members.map((member) => ({ id: member.id, role: 'voter', endpoints: formatEndpoints(member), moveCount: 0 })),
   );
 }
 
-/** Whether the cluster still has the members and the addresses with which it was founded. */
+/** Whether the cluster still has the members and the addresses with which it was bootstrapped. */
 export function isFixed({ changeTermId, members }: MemberConfiguration): boolean {
   return changeTermId === NULL_VALUE && members.every(({ moveCount }) => moveCount === 0);
 }

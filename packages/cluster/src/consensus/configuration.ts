@@ -23,7 +23,9 @@ export interface ConfiguredMember {
 export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember> {
   /** The latest term whose leader is known to have had these members. */
   readonly termId: number;
-  /** The term that has ended with the change to these members; -1 for the founders. It identifies ids and roles. */
+  /**
+   * The term that has ended with the change to these members; -1 for the initial members. It identifies ids and roles.
+   */
   readonly changeTermId: number;
   /** All lower ids have been used. */
   readonly nextMemberId: number;
@@ -31,7 +33,7 @@ export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember
   readonly members: readonly Entry[];
 }
 
-export function foundingConfiguration<Entry extends ConfiguredMember>(members: readonly Entry[]): Configuration<Entry> {
+export function initialConfiguration<Entry extends ConfiguredMember>(members: readonly Entry[]): Configuration<Entry> {
   const nextMemberId = Math.max(...members.map(({ id }) => id)) + 1;
   return { termId: NULL_VALUE, changeTermId: NULL_VALUE, nextMemberId, members };
 }

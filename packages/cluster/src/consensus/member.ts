@@ -8,7 +8,7 @@ import { assert, fail } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { Backoff } from './backoff.ts';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
-import { type Configuration, foundingConfiguration, type Voters, votersOf } from './configuration.ts';
+import { type Configuration, initialConfiguration, type Voters, votersOf } from './configuration.ts';
 import { DISK_OK, type DiskLevel } from './disk-levels.ts';
 import type { Effect } from './effects.ts';
 import { FailureDetector } from './failure-detector.ts';
@@ -64,7 +64,7 @@ export class Member {
     this.#leadershipTermId = this.log.terms.lastTermId;
     this.votes = new Votes(Math.max(recovered.candidateTermId, this.#leadershipTermId), this.effects);
     this.#configure(
-      recovered.configuration ?? foundingConfiguration(settings.memberIds.map((id) => ({ id, role: 'voter' }))),
+      recovered.configuration ?? initialConfiguration(settings.memberIds.map((id) => ({ id, role: 'voter' }))),
     );
     this.detector = new FailureDetector(settings, this.peers);
     this.backoff = new Backoff(settings);

@@ -177,10 +177,10 @@ export interface DiskReport {
   /** The sender has had data, so the cluster is not new. */
   readonly hasLostData: boolean;
   /** The sender has restored or imported data, and waits for an incarnation id. */
-  readonly isFounding: boolean;
+  readonly isBootstrapping: boolean;
   /** See `IncarnationOrigin`. 0 and none if the sender has no origin. */
   readonly sourceId: number;
-  readonly founders: readonly { readonly diskId: number }[];
+  readonly initialMembers: readonly { readonly diskId: number }[];
   readonly hasReferencePeer: boolean;
   /** Complete sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];

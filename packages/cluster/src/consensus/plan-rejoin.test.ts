@@ -81,7 +81,7 @@ describe('the incarnation of a member with disk id 1', () => {
       undefined,
     ],
     [
-      'is founded by all',
+      'is bootstrapped by all',
       {},
       [
         [2, 0],
@@ -90,7 +90,7 @@ describe('the incarnation of a member with disk id 1', () => {
       false,
       7,
     ],
-    ['is not founded without one of them', {}, [[2, 0]], false, undefined],
+    ['is not bootstrapped without one of them', {}, [[2, 0]], false, undefined],
     [
       'is none beside a member of the reference',
       {},
@@ -102,7 +102,7 @@ describe('the incarnation of a member with disk id 1', () => {
       0,
     ],
     [
-      'is founded when that member is replaced',
+      'is bootstrapped when that member is replaced',
       { incarnationId: 0 },
       [
         [2, 0],

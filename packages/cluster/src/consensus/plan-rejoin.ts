@@ -54,8 +54,8 @@ const TURN_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
 /**
- * A member joins the incarnation of the others. If they have none, all members found one together: each computes the
- * same id from the random ids of their disks. One that must not found an incarnation gives 0 as that id.
+ * A member joins the incarnation of the others. If they have none, all members bootstrap one together: each computes
+ * the same id from the random ids of their disks. One that must not bootstrap an incarnation gives 0 as that id.
  *
  * @returns undefined while the member must wait for more answers.
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { memberAt } from '../config/cluster-members.ts';
-import { foundersOf } from './addresses.ts';
+import { initialMembersOf } from './addresses.ts';
 import {
   type HeardDisk,
   identify,
@@ -12,9 +12,9 @@ import {
 } from './plan-start.ts';
 
 const membersAt = (hosts: string) => [...hosts].map((host, id) => memberAt(id, `${host}:9000`));
-const founders = (hosts: string) => foundersOf(membersAt(hosts));
-const changed = (hosts: string) => ({ ...founders(hosts), termId: 5, changeTermId: 4 });
-const ORIGIN = { sourceId: 77, founderDiskIds: [] };
+const initialMembers = (hosts: string) => initialMembersOf(membersAt(hosts));
+const changed = (hosts: string) => ({ ...initialMembers(hosts), termId: 5, changeTermId: 4 });
+const ORIGIN = { sourceId: 77, initialDiskIds: [] };
 
 describe('which member starts', () => {
   /** @param peers one letter for each host. The capital one is this member. */
@@ -27,23 +27,23 @@ describe('which member starts', () => {
   const used = { incarnationId: 9, memberId: 1 };
 
   it.each<[string, StartSettings, StartRecord, string]>([
-    ['an empty founder', settings('aBc'), {}, '1 of a,b,c'],
+    ['an empty initial member', settings('aBc'), {}, '1 of a,b,c'],
     ['an empty member with join', settings('B', JOIN), {}, 'join'],
-    ['a founder with data', settings('aBc'), { ...used, configuration: founders('abc') }, '1 of a,b,c'],
+    ['an initial member with data', settings('aBc'), { ...used, configuration: initialMembers('abc') }, '1 of a,b,c'],
     ['a member with old settings', settings('B'), { ...used, configuration: changed('abc') }, '1 of a,b,c'],
     ['a member at a new address', settings('X', JOIN), { ...used, configuration: changed('abc') }, '1 of a,x,c'],
     ['the disk of another member', settings('C'), { ...used, configuration: changed('abc') }, 'OTHER_OWNER'],
     ['a seeded disk elsewhere', settings('X'), { incarnationId: 9, configuration: changed('abc') }, 'NOT_IN_DIRECTORY'],
-    ['a founder with fewer peers', settings('A'), { configuration: founders('abc') }, 'FEWER_MEMBERS'],
+    ['an initial member with fewer peers', settings('A'), { configuration: initialMembers('abc') }, 'FEWER_MEMBERS'],
     [
       'a cluster of one with join',
       settings('A', JOIN),
-      { ...used, memberId: 0, configuration: founders('a') },
+      { ...used, memberId: 0, configuration: initialMembers('a') },
       'OWN_CLUSTER',
     ],
     ['a backup', settings('A'), { backedUpConfiguration: changed('abc') }, 'IS_BACKUP'],
     ['half a restore', settings('A'), { origin: ORIGIN }, 'RESTORE_INCOMPLETE'],
-    ['a restored founder', settings('A'), { origin: ORIGIN, configuration: changed('abc') }, '0 of a,b,c'],
+    ['a restored initial member', settings('A'), { origin: ORIGIN, configuration: changed('abc') }, '0 of a,b,c'],
     [
       'a restored member with join',
       settings('C', JOIN),
@@ -54,13 +54,13 @@ describe('which member starts', () => {
     [
       'a restore with other peers',
       settings('Axy'),
-      { origin: ORIGIN, configuration: founders('abc') },
+      { origin: ORIGIN, configuration: initialMembers('abc') },
       'NOT_IN_BACKUP',
     ],
     [
       'a restore whose members have their own lists',
       settings('Axy', { membersCheck: 'ids' }),
-      { origin: ORIGIN, configuration: founders('abc') },
+      { origin: ORIGIN, configuration: initialMembers('abc') },
       '0 of a,x,y',
     ],
     [
@@ -84,15 +84,15 @@ describe('what member 1 with the disk id 10 does', () => {
     incarnationId: 0,
     candidateTermId: 3,
     hasLostData: false,
-    isFounding: false,
+    isBootstrapping: false,
     sourceId: 0,
-    founders: [],
+    initialMembers: [],
     ...more,
   });
-  const restored = (memberId: number, more = {}) => disk(memberId, { sourceId: 77, isFounding: true, ...more });
+  const restored = (memberId: number, more = {}) => disk(memberId, { sourceId: 77, isBootstrapping: true, ...more });
   const begun = (memberId: number, ...diskIds: number[]) =>
-    disk(memberId, { sourceId: 77, incarnationId: 8, founders: diskIds.map((diskId) => ({ diskId })) });
-  const ALONE = { memberId: 0, configuration: founders('a') };
+    disk(memberId, { sourceId: 77, incarnationId: 8, initialMembers: diskIds.map((diskId) => ({ diskId })) });
+  const ALONE = { memberId: 0, configuration: initialMembers('a') };
   const EMPTY = { lack: 'EMPTY' } as const;
   const RESTORED = { origin: ORIGIN };
   const STRANGER = { stranger: 'x:1' };
@@ -132,8 +132,8 @@ describe('what member 1 with the disk id 10 does', () => {
     ['OTHERS_RESTORED', { ...EMPTY, disks: [restored(0), disk(2)] }, 'wait'],
     ['ASKS_LATER', { isRejoinEnabled: false }, 'goOn 0'],
     ['ASKS_LATER', { incarnationId: 0, hasListened: false }, 'goOn 0'],
-    ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'found 410'],
-    ['FIRST_START', ALONE, 'found 10'],
+    ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'bootstrap 410'],
+    ['FIRST_START', ALONE, 'bootstrap 10'],
     ['FIRST_START', { ...EMPTY, disks: [disk(0)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, configuration: changed('abc'), disks: [disk(0), disk(2)] }, 'wait'],
     ['FIRST_START', { ...EMPTY, hasReferenceMember: true }, 'repair 0'],
@@ -146,17 +146,17 @@ describe('what member 1 with the disk id 10 does', () => {
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
     ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), disks: [begun(0, 100, 300), restored(3)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, ...ALONE }, 'found 42'],
-    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'found 42'],
+    ['MAJORITY', { ...RESTORED, ...ALONE }, 'bootstrap 42'],
+    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'bootstrap 42'],
     ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [restored(2)] }, 'wait'],
-    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [disk(0), restored(2)] }, 'found 42'],
+    ['MAJORITY', { ...RESTORED, askingIds: [0, 2], disks: [disk(0), restored(2)] }, 'bootstrap 42'],
     ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, disks: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
   ])('%s: %j', (row, info, expected) => {
     const plan = planStart({
       memberId: 1,
-      configuration: founders('abc'),
+      configuration: initialMembers('abc'),
       diskId: 10,
       randomId: 42,
       lack: undefined,

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decision at each start of a member: it goes on, founds an incarnation, joins one, is repaired, or refuses. See
- * ADR 217.
+ * The decision at each start of a member: it goes on, bootstraps an incarnation, joins one, is repaired, or refuses.
+ * See ADR 217.
  *
  * `identify` needs only the directory and the settings, and says which member starts. `planStart` adds what that member
  * has heard from the others. In both, the first row that applies decides.
  */
 import { addressOf, type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
-import { foundersOf, type MemberConfiguration, memberLike, type StoredMembership, withMove } from './addresses.ts';
+import {
+  initialMembersOf,
+  type MemberConfiguration,
+  memberLike,
+  type StoredMembership,
+  withMove,
+} from './addresses.ts';
 import { votersOf } from './configuration.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
@@ -20,7 +26,7 @@ export interface IncarnationOrigin {
   /** Equal on the members that were restored from the same backup, for the same members. Never 0. */
   readonly sourceId: number;
   /** The disks that have begun the incarnation. Empty until then. */
-  readonly founderDiskIds: readonly number[];
+  readonly initialDiskIds: readonly number[];
   /** The end of the restored log, if the members have other addresses than the old ones, which may still run. */
   readonly copiedPosition?: number | undefined;
 }
@@ -65,7 +71,7 @@ export type Identity =
 
 /**
  * The settings count until the directory belongs to a cluster, and beside members of the reference. After that they
- * give only the address of this member, and those of founders that have never moved.
+ * give only the address of this member, and those of initial members that have never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
   const { configuration: stored, incarnationId = NO_INCARNATION } = record;
@@ -78,14 +84,14 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   }
   const isUnchanged = stored?.changeTermId === NULL_VALUE;
   if (stored === undefined || (isUnchanged && (incarnationId === NO_INCARNATION || record.memberId === undefined))) {
-    return join.length > 0 ? { action: 'join' } : identifyFounder(settings, record);
+    return join.length > 0 ? { action: 'join' } : identifyInitialMember(settings, record);
   }
-  const namesFounders = namesFoundersOf(settings, stored);
-  const founders = foundersOf(settings.members).members;
+  const namesInitialMembers = namesInitialMembersOf(settings, stored);
+  const initialMembers = initialMembersOf(settings.members).members;
   const members = stored.members.map((each, index) =>
-    namesFounders && each.moveCount === 0 && each.id !== member.id ? (founders[index] ?? each) : each,
+    namesInitialMembers && each.moveCount === 0 && each.id !== member.id ? (initialMembers[index] ?? each) : each,
   );
-  const expectedId = namesFounders ? member.id : memberLike(members, member)?.id;
+  const expectedId = namesInitialMembers ? member.id : memberLike(members, member)?.id;
   const memberId = record.memberId ?? expectedId;
   if (memberId === undefined) {
     return refuse('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)}`);
@@ -104,13 +110,13 @@ export function ownerRefusal(foundMemberId: number | undefined, memberId: number
     : refuse('OTHER_OWNER', `foundMemberId=${foundMemberId} memberId=${memberId}`);
 }
 
-function identifyFounder({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
+function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
   // Fewer members would have a quorum of their own, and begin a second incarnation.
   const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRefusal(record.memberId, member.id) ??
-    (members.length < lastMembers.length ? fewer : startAs(member.id, { ...foundersOf(members), termId }))
+    (members.length < lastMembers.length ? fewer : startAs(member.id, { ...initialMembersOf(members), termId }))
   );
 }
 
@@ -126,12 +132,14 @@ function identifyRestored(
   if (only !== undefined && second === undefined && record.memberId === only.id) {
     return ownClusterRefusal(settings, stored) ?? startAs(only.id, withMove(stored, { ...member, id: only.id }));
   }
-  const founders = foundersOf(settings.members).members;
-  const namesFounders = namesFoundersOf(settings, stored);
-  const members = namesFounders && settings.membersCheck === 'ids' ? founders : stored.members;
+  const initialMembers = initialMembersOf(settings.members).members;
+  const namesInitialMembers = namesInitialMembersOf(settings, stored);
+  const members = namesInitialMembers && settings.membersCheck === 'ids' ? initialMembers : stored.members;
   const own = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
-  const differs = members.some((each, index) => each.moveCount === 0 && each.endpoints !== founders[index]?.endpoints);
-  if (own === undefined || (namesFounders && (differs || own.id !== member.id))) {
+  const differs = members.some(
+    (each, index) => each.moveCount === 0 && each.endpoints !== initialMembers[index]?.endpoints,
+  );
+  if (own === undefined || (namesInitialMembers && (differs || own.id !== member.id))) {
     const restored = stored.members.map((each) => addressOf(memberWith(each))).join(' ');
     return refuse(
       'NOT_IN_BACKUP',
@@ -145,7 +153,7 @@ function identifyRestored(
   );
 }
 
-function namesFoundersOf({ join, members }: StartSettings, stored: MemberConfiguration): boolean {
+function namesInitialMembersOf({ join, members }: StartSettings, stored: MemberConfiguration): boolean {
   const idsOf = (list: readonly { readonly id: number }[]): string => list.map(({ id }) => id).join();
   return stored.changeTermId === NULL_VALUE && join.length === 0 && idsOf(stored.members) === idsOf(members);
 }
@@ -165,7 +173,14 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
 
 export type HeardDisk = Pick<
   DiskReport,
-  'candidateTermId' | 'diskId' | 'founders' | 'hasLostData' | 'incarnationId' | 'isFounding' | 'memberId' | 'sourceId'
+  | 'candidateTermId'
+  | 'diskId'
+  | 'initialMembers'
+  | 'hasLostData'
+  | 'incarnationId'
+  | 'isBootstrapping'
+  | 'memberId'
+  | 'sourceId'
 >;
 
 export interface StartInfo extends StartRecord, StoredMembership {
@@ -177,7 +192,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** What the disk lacks, if other members are to supply it. */
   readonly lack: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
-  /** Whether the member has listened for `aeron.cluster.founding.delay`. */
+  /** Whether the member has listened for `aeron.cluster.bootstrap.delay`. */
   readonly hasListened: boolean;
   /** Whether the voters that run have had time to answer. */
   readonly hasWaited: boolean;
@@ -195,9 +210,9 @@ export type StartPlan =
   | { readonly action: 'wait' }
   | {
       /** With `repair`, the member takes its data from the others. With all other actions it keeps what it has. */
-      readonly action: 'goOn' | 'found' | 'join' | 'repair';
+      readonly action: 'goOn' | 'bootstrap' | 'join' | 'repair';
       readonly incarnationId: number;
-      readonly founderDiskIds?: readonly number[];
+      readonly initialDiskIds?: readonly number[];
     };
 
 type Row = (info: StartInfo) => StartPlan | false | undefined;
@@ -224,8 +239,8 @@ const NEW_INCARNATION_ROWS = {
     hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   COUNTED: (info) => {
     const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
-    const founderDiskIds = begun?.founders.map(({ diskId }) => diskId) ?? [];
-    return info.lack === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, founderDiskIds };
+    const initialDiskIds = begun?.initialMembers.map(({ diskId }) => diskId) ?? [];
+    return info.lack === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, initialDiskIds };
   },
   // An earlier disk of this member may have voted in that incarnation, so it counts as one that has lost its disk.
   LATE: (info) => {
@@ -244,15 +259,15 @@ const NEW_INCARNATION_ROWS = {
   MAJORITY: (info) => {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
-    const founderDiskIds = readyDiskIds(info);
+    const initialDiskIds = readyDiskIds(info);
     // A voter that has just asked for our disk, and is now silent, may be storing an incarnation id. We must not choose
     // a second.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
-    const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
+    const isEnough = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
     const begins = isVoter(info) && info.lack === undefined && isFirst && isEnough;
-    return begins ? { action: 'found', incarnationId: randomId, founderDiskIds } : WAIT;
+    return begins ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
 
@@ -275,7 +290,7 @@ const NO_INCARNATION_ROWS = {
   ASKS_LATER: (info) =>
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
     info.lack === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
-  FIRST_START: (info) => withIncarnation(info, 'found', mayFound(info) ? info.diskId : 0),
+  FIRST_START: (info) => withIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
 } satisfies Record<string, Row>;
 
 export type StartRow =
@@ -293,9 +308,10 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow
 }
 
 /**
- * A member that knows of a cluster withholds its disk id, without which the others can't found an incarnation either.
+ * A member that knows of a cluster withholds its disk id, without which the others can't bootstrap an incarnation
+ * either.
  */
-export function mayFound(record: StartRecord): boolean {
+export function mayBootstrap(record: StartRecord): boolean {
   const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
   return record.incarnationId !== undefined || (record.stranger === undefined && !knowsChange);
 }
@@ -312,21 +328,24 @@ function hasLostMajority(info: StartInfo): boolean {
   if (lack !== 'EMPTY' || incarnationId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(info)) {
     return false;
   }
-  // The founders store the id that they have computed at different times.
-  const founding = { disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })), hasReferenceMember };
-  const isFounder = keptIds[0] === chooseIncarnation({ diskId }, memberCount, founding);
+  // The initial members store the id that they have computed at different times.
+  const beforeBootstrap = {
+    disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
+    hasReferenceMember,
+  };
+  const isInitialMember = keptIds[0] === chooseIncarnation({ diskId }, memberCount, beforeBootstrap);
   const hasLeader = leadershipTermId >= Math.max(0, ...disks.map((disk) => disk.candidateTermId));
   const lost = disks.filter((disk) => disk.incarnationId === NO_INCARNATION || (disk.hasLostData && !hasLeader));
-  return !isFounder && lost.length + 1 >= quorumSize(memberCount);
+  return !isInitialMember && lost.length + 1 >= quorumSize(memberCount);
 }
 
-function withIncarnation(info: StartInfo, action: 'found' | 'join', diskId: number): StartPlan {
+function withIncarnation(info: StartInfo, action: 'bootstrap' | 'join', diskId: number): StartPlan {
   const memberCount = votersOf(info.configuration, info.memberId).otherIds.length + 1;
   const incarnationId = chooseIncarnation({ diskId, incarnationId: info.incarnationId }, memberCount, info);
   if (incarnationId === undefined) {
     return WAIT;
   }
-  if (action === 'found' && incarnationId !== NO_INCARNATION && (info.lack ?? 'EMPTY') === 'EMPTY') {
+  if (action === 'bootstrap' && incarnationId !== NO_INCARNATION && (info.lack ?? 'EMPTY') === 'EMPTY') {
     return { action, incarnationId };
   }
   return { action: info.lack === undefined ? 'join' : 'repair', incarnationId };
@@ -354,12 +373,12 @@ function begunFromSource({ disks, origin }: StartInfo): HeardDisk[] {
 /** The disks of the voters that are ready to begin an incarnation from the same source as this member. */
 function readyDiskIds(info: StartInfo): number[] {
   const { diskId, disks, origin } = info;
-  const ready = disks.filter((disk) => disk.isFounding && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
+  const ready = disks.filter((disk) => disk.isBootstrapping && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
   return [...(isVoter(info) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
 }
 
-function counts({ founders }: HeardDisk, diskId: number): boolean {
-  return founders.some((founder) => founder.diskId === diskId);
+function counts({ initialMembers }: HeardDisk, diskId: number): boolean {
+  return initialMembers.some((initialMember) => initialMember.diskId === diskId);
 }
 
 function runsRefusal(disk: HeardDisk | undefined): Refusal | undefined {

@@ -17,14 +17,14 @@ export const REMEDIES = {
     'To go on from the data of one member or standby, stop all members, and run on that one: cluster-tool CLUSTER_DIR force-new-cluster',
   SALVAGE:
     'To go on with the intact part of the data of this member, stop all members, and run salvage, which with --dry-run only says what it would give up',
-  FOUND: 'For a new cluster without data, stop all members, empty their directories, and give all the same peers',
+  BOOTSTRAP: 'For a new cluster without data, stop all members, empty their directories, and give all the same peers',
   OWN_DIRECTORIES: 'Give this member its own directories, or empty ones, which it fills from the other members',
   OWN_ARCHIVE:
     'If the archive directory of this member is not mounted or was exchanged, stop the member, and put it back',
   OWN_ADDRESS: 'To keep its data, start it at the address that the cluster lists',
   UNSET_JOIN: 'To go on alone, unset join (aeron.cluster.join)',
   UPDATE_JOIN: 'If that is its cluster, name the present members in join (aeron.cluster.join)',
-  NAME_FOUNDERS: 'To go on with the others, name all of them in peers (aeron.cluster.members)',
+  NAME_INITIAL_MEMBERS: 'To go on with the others, name all of them in peers (aeron.cluster.members)',
   NAME_PEERS: 'If all members have new addresses, name these in peers (aeron.cluster.members) of each member',
 } as const;
 
@@ -48,16 +48,16 @@ export const REFUSALS = {
   },
   FEWER_MEMBERS: {
     problem: 'aeron.cluster.members has fewer members than at the last start',
-    remedies: ['NAME_FOUNDERS', 'FORCE', 'FOUND'],
+    remedies: ['NAME_INITIAL_MEMBERS', 'FORCE', 'BOOTSTRAP'],
   },
   OWN_CLUSTER: {
-    problem: "this member has founded a cluster of its own, so it can't join another one without losing its data",
+    problem: "this member has bootstrapped a cluster of its own, so it can't join another one without losing its data",
     remedies: ['UNSET_JOIN', 'JOIN'],
   },
   CLAIMED: {
     problem:
-      'this member founds no cluster, because one with other members or settings has called it, and so lists its address',
-    remedies: ['JOIN', 'FOUND'],
+      'this member bootstraps no cluster, because one with other members or settings has called it, and so lists its address',
+    remedies: ['JOIN', 'BOOTSTRAP'],
   },
   CLUSTER_RUNS: {
     problem:

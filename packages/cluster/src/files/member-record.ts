@@ -94,7 +94,7 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   retiredRecordingIds: 'retiredRecordingIds',
   divergence: ['divergence', { logPosition: 'logPosition', count: 'count' }],
   incarnationId: 'incarnationId',
-  origin: ['origin', { sourceId: 'sourceId', founderDiskIds: 'founderDiskIds', copiedPosition: 'copiedPosition' }],
+  origin: ['origin', { sourceId: 'sourceId', initialDiskIds: 'initialDiskIds', copiedPosition: 'copiedPosition' }],
   memberId: 'memberId',
   configuration: ['configuration', CONFIGURATION_NAMES],
   backedUpConfiguration: ['backedUpConfiguration', CONFIGURATION_NAMES],

@@ -83,7 +83,7 @@ export class Cluster {
   }
 
   /**
-   * Identifies the cluster since it was founded, or last restored from a backup: 12 hexadecimal digits. Give it to
+   * Identifies the cluster since it was bootstrapped, or last restored from a backup: 12 hexadecimal digits. Give it to
    * clients together with any position that they store, because positions of different incarnations can't be compared.
    *
    * It is undefined in `onStart`, and in a cluster that has always had members of the reference. The replicated state

@@ -50,7 +50,7 @@ export function prepareIncarnation(
   // Configurations are ordered by their terms, and the log of a backup may end before the term of its members.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
   const forgotten = { incarnationId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
-  const origin = { sourceId, founderDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
+  const origin = { sourceId, initialDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
   files.change({ ...forgotten, ...changes, origin, configuration }, editLog);
 }
 

@@ -3,7 +3,7 @@
 import { crc32 } from 'node:zlib';
 import { AeronError, EXIT_SUCCESS, syncNamesAbove } from '@aeron/core/internal';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
-import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
+import { initialMembersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { awaitsIncarnation } from '../consensus/plan-start.ts';
 import { REFUSALS, REMEDIES } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
@@ -92,9 +92,9 @@ async function writeMember(
   const onError = (error: Error): void => call.print(error.message);
   const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
   try {
-    // Mark the directory as incomplete first, by an origin without members. Otherwise a member would found a new
+    // Mark the directory as incomplete first, by an origin without members. Otherwise a member would bootstrap a new
     // cluster after an interrupted restore.
-    memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
+    memberFiles.change({ origin: { sourceId: 1, initialDiskIds: [] } });
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
     prepareIncarnation(call, memberFiles, incarnation, () =>
@@ -132,7 +132,7 @@ function membersToRestore(
     if (shared !== undefined) {
       throw new AeronError('INVALID_ARGUMENT', `two members have the same endpoint: endpoint=${shared}`);
     }
-    return foundersOf(members);
+    return initialMembersOf(members);
   }
   if (configuration === undefined) {
     const problem = `the backup does not know its members, as with one that the reference has made: path=${directory}`;

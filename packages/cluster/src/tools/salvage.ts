@@ -35,7 +35,7 @@ import { type ClusterToolCall, runDiskTask } from './tool-call.ts';
 
 /** For the catalog and the commit files. */
 const SPARE_LENGTH = 128 * 1024;
-const NOTHING_LEFT = `${REMEDIES.RESTORE}. ${REMEDIES.FOUND}`;
+const NOTHING_LEFT = `${REMEDIES.RESTORE}. ${REMEDIES.BOOTSTRAP}`;
 
 /** The recordings of a stopped member, and what is wrong with them. */
 class Wreck {

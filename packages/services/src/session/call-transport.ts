@@ -17,7 +17,7 @@ export interface CallTransport {
   readonly batchLength: number;
   /** The longest request that reaches the log, in bytes. Undefined while the cluster has not told it. */
   maxRequestLength(): number | undefined;
-  /** The id of the cluster's incarnation. It changes when the cluster is restored or founded anew. */
+  /** The id of the cluster's incarnation. It changes when the cluster is restored or bootstrapped again. */
   incarnationId(): string | undefined;
   /** The client calls this once, before its first request. */
   useEnvelope(envelope: Envelope): void;

@@ -280,7 +280,7 @@ export class TopicLink {
         const details = `topic=${topic} consumer=${consumer} incarnationId=${incarnationId}`;
         const advice =
           'To go on at the position that the cluster has now, which may repeat messages, run the consumer again';
-        const text = `the cluster was restored or founded anew: ${details}. ${advice}`;
+        const text = `the cluster was restored or bootstrapped again: ${details}. ${advice}`;
         throw new CallError('INCARNATION_CHANGED', text, { outcome: 'not-applied' });
       }
     };

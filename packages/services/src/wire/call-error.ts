@@ -32,7 +32,7 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   OUT_OF_ORDER:
     'A later publish of this client has been applied already, or the message of a sink is not the next one.',
   INCARNATION_CHANGED:
-    'The cluster was restored or founded anew while the call waited, or it lacks the messages before the checkpoint.',
+    'The cluster was restored or bootstrapped again while the call waited, or it lacks the messages before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
   TOO_OLD: 'The state of the standby may be older than `maxAgeMs`.',
   NOT_STANDBY: 'The member is no standby any more, because it was promoted.',

@@ -118,7 +118,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 
 /** A member that this process runs. */
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
-  /** For a founder, the index of `self` in `peers`. */
+  /** For an initial member, the index of `self` in `peers`. */
   readonly memberId: number;
   /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
@@ -261,7 +261,7 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   };
 }
 
-/** With an empty list, the member would found a cluster of its own. */
+/** With an empty list, the member would bootstrap a cluster of its own. */
 function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
     throw new ConfigurationError('join needs the address of at least one member: join=[]');

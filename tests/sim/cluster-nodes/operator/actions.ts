@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the operator does to a healthy cluster, on purpose or by mistake. Two documented cases stay outside: a disk that
- * goes back while no other member can tell it, and a founder with an empty disk that hears nobody.
+ * goes back while no other member can tell it, and an initial member with an empty disk that hears nobody.
  */
 import type { FileCopy } from '@aeron/cluster/testing';
 import type { Machine } from './machine.ts';
@@ -29,8 +29,8 @@ interface Action {
 
 const hasSpareVoter = ({ operator }: Scene): boolean => operator.voters.length >= 3;
 const anyMember = ({ operator }: Scene): Machine => operator.cluster.random.pick(operator.members);
-/** The first machine has the settings of a founder, which are the most dangerous ones. */
-const likelyFounder = (scene: Scene): Machine =>
+/** The first machine has the settings of an initial member, which are the most dangerous ones. */
+const likelyInitialMember = (scene: Scene): Machine =>
   scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as Machine) : anyMember(scene);
 
 /**
@@ -67,7 +67,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     weight: (scene) => (scene.operator.members.length === MAX_MEMBERS ? 4 : hasSpareVoter(scene) ? 1 : 0),
     async run(scene) {
       const { operator } = scene;
-      const machine = likelyFounder(scene);
+      const machine = likelyInitialMember(scene);
       await interrupt(operator, ['remove-member', machine.address]);
       await operator.cluster.poll(async () => {
         const other = operator.members.find((each) => each !== machine) as Machine;
@@ -108,7 +108,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     weight: (scene) => (hasSpareVoter(scene) ? 2 : 0),
     async run(scene) {
       const { addresses, cluster } = scene.operator;
-      const machine = likelyFounder(scene);
+      const machine = likelyInitialMember(scene);
       machine.node.wipeDisk();
       if (cluster.random.chance(0.4)) {
         Object.assign(machine, { peers: cluster.random.chance(0.5) ? addresses : addresses.toReversed(), join: [] });
@@ -129,7 +129,7 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     async run(scene) {
       const { operator } = scene;
       const { random } = operator.cluster;
-      const machine = likelyFounder(scene);
+      const machine = likelyInitialMember(scene);
       const named = random.chance(0.25) ? [machine.address] : [];
       await operator.restore(machine, random.pick(operator.backups), named, killTime(operator));
       machine.start();

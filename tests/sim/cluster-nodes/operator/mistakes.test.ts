@@ -55,7 +55,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
     operator.abandon([a, b, c]);
     await operator.restore(b, backup, []);
     b.start();
-    expect(await refusalOf(operator, a)).toBe('CLAIMED'); // the founder was not restored
+    expect(await refusalOf(operator, a)).toBe('CLAIMED'); // the initial member was not restored
     await cluster.until(() => hasReported(b.node, 'waits until a majority'));
     expect(cluster.leader).toBeUndefined();
 
@@ -82,7 +82,7 @@ it('a cluster that has grown is restored with its old settings, and serves only 
     expect(await operator.write()).toBe(true);
   }));
 
-it('a founder never serves beside the cluster that has grown from it', () =>
+it('an initial member never serves beside the cluster that has grown from it', () =>
   run(1, async (operator) => {
     const { cluster } = operator;
     await operator.backUp();

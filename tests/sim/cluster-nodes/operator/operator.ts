@@ -331,7 +331,7 @@ export class Operator {
           goal.survivor.start();
         }),
       SALVAGE: false,
-      FOUND: false,
+      BOOTSTRAP: false,
       OWN_ARCHIVE: false,
       OWN_DIRECTORIES:
         isKept &&
@@ -342,7 +342,7 @@ export class Operator {
       UNSET_JOIN:
         (!isKept || members.length === 1) && (() => restart([machine], (each) => Object.assign(each, { join: [] }))),
       UPDATE_JOIN: () => restart([machine], (each) => Object.assign(each, { join: this.addresses })),
-      NAME_FOUNDERS: () => restart([machine], (each) => Object.assign(each, { peers: this.addresses })),
+      NAME_INITIAL_MEMBERS: () => restart([machine], (each) => Object.assign(each, { peers: this.addresses })),
       NAME_PEERS: this.leader === undefined && namePeers,
     };
   }

@@ -7,7 +7,7 @@
  * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may hear the
  * configuration of any other. With `moves`, it may also try to give a member another address.
  */
-import { foundingConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
+import { initialConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
 import { cached, type LocalState, LocalStates } from './local-states.ts';
 import { choiceOf, HOME, type MemberEvent } from './searched-member.ts';
@@ -52,7 +52,7 @@ const CHANGE = [0, 1, 2, 3].map((memberId) => ({ type: 'change', memberId }) as 
 const MOVE = [0, 1, 2, 3].map((memberId) => ({ type: 'move', memberId }) as const);
 /** A message and its answer. */
 const HOPS = 2;
-const FIXED = foundingConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
+const FIXED = initialConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
 const ID_LIMIT = 2 ** 17;
 
 /** @returns the number of states. @throws Error with a shortest way to a state that is not safe. */
@@ -74,11 +74,12 @@ class Search {
 
   run(): number {
     const { roles } = this.#bounds;
-    const founders = [...(roles ?? 'vvv')].map(
+    const initialMembers = [...(roles ?? 'vvv')].map(
       (letter, id) => ({ id, role: letter === 'v' ? 'voter' : 'learner', endpoints: HOME, moveCount: 0 }) as const,
     );
-    const members = founders.map(({ id }) => {
-      const configuration = roles === undefined ? undefined : this.#local.rotate(foundingConfiguration(founders), id);
+    const members = initialMembers.map(({ id }) => {
+      const configuration =
+        roles === undefined ? undefined : this.#local.rotate(initialConfiguration(initialMembers), id);
       return this.#local.start({ candidateTermId: -1, terms: [], entries: '', configuration });
     });
     this.#visit({ members, committed: '', committedTermId: -1, delayed: undefined, parent: undefined, action: '' });

@@ -101,7 +101,7 @@ export const backupOrigin = message(
   'BackupOrigin',
   {
     correlationId: CORRELATION_ID.at(0),
-    incarnationId: i64.at(8).about('Identifies the cluster since it was founded or restored. 0: it has none.'),
+    incarnationId: i64.at(8).about('Identifies the cluster since it was bootstrapped or restored. 0: it has none.'),
     diskId: i64.at(16).about('Tells the directory of the member from one with the same path on another machine.'),
     directory: varBytes.about('The path of the directory that has the files of the services, in UTF-8.'),
   },

@@ -14,7 +14,9 @@ export const memberConfiguration = message(
   'MemberConfiguration',
   {
     termId: i64.at(0).about('Latest term whose leader is known to have had these members.'),
-    changeTermId: i64.at(8).about('Term that has ended with the change to these members. -1: they are the founders.'),
+    changeTermId: i64
+      .at(8)
+      .about('Term that has ended with the change to these members. -1: they are the initial members.'),
     nextMemberId: i32.at(16).about('All lower ids have been used.'),
     memberId: SENDER.at(20),
     isCommitted: boolean32.at(24).about('No election can undo the change.'),

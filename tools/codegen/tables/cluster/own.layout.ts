@@ -8,7 +8,7 @@ import { SNAPSHOT } from './backup.layout.ts';
 import { cluster, LEADERSHIP_TERM_ID, TIMESTAMP } from './common.layout.ts';
 
 const CORRELATION_ID = i64.about('Chosen by who asks. The response carries it.');
-const INCARNATION_ID = i64.about('Identifies the cluster since it was founded or restored. 0: it has none.');
+const INCARNATION_ID = i64.about('Identifies the cluster since it was bootstrapped or restored. 0: it has none.');
 const SENDER = i32.about('The sender.');
 
 export const leadershipTransfer = message(
@@ -55,10 +55,12 @@ export const diskReport = message(
     diskId: i64.at(64).about('A random number that the directory of the sender has got with its first record.'),
     incarnationId: INCARNATION_ID.at(72),
     hasLostData: boolean32.at(80).about('The sender has had data, so the cluster is not new.'),
-    isFounding: boolean32.at(84).about('The sender has restored or imported data, and waits for an incarnation id.'),
+    isBootstrapping: boolean32
+      .at(84)
+      .about('The sender has restored or imported data, and waits for an incarnation id.'),
     sourceId: i64.at(88).about('Identifies the backup from which the sender was restored. 0 if there is none.'),
     snapshots: group(SNAPSHOT),
-    founders: group({
+    initialMembers: group({
       diskId: i64.at(0).about('A disk that has begun the incarnation of the sender from that backup.'),
     }),
   },

@@ -4,7 +4,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { PeerQuotas } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
-import { foundersOf } from '../../consensus/addresses.ts';
+import { initialMembersOf } from '../../consensus/addresses.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { Roster } from '../base/roster.ts';
@@ -43,7 +43,7 @@ function encode<Name extends ClusterMessageName>(
 ): AtomicBuffer {
   const settings = { ...OWN, ...sender };
   const trailer = new ClusterTrailer(settings, POLICY);
-  trailer.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
+  trailer.setConfiguration({ ...initialMembersOf(settings.members), changeTermId: settings.changeTermId });
   const writer = new MessageWriter(sender && trailer.buffer);
   return writer.buffer.slice(0, writer.encode(name, fields));
 }
@@ -64,7 +64,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
       config: OWN,
       policy: POLICY,
       memberFiles: { record: {} },
-      roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: foundersOf(members) }),
+      roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: initialMembersOf(members) }),
       onError: ({ message }) => errors.push(message),
     },
     new PeerQuotas('CONSENSUS_ASSEMBLY', { increment: () => undefined }),

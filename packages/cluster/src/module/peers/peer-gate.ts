@@ -244,8 +244,8 @@ const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
 /**
- * Replaces the incarnation id of a member that was restored, so that no member that it calls founds a cluster beside
- * it.
+ * Replaces the incarnation id of a member that was restored, so that no member that it calls bootstraps a cluster
+ * beside it.
  */
 const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;

@@ -8,7 +8,7 @@
 
 import type { DiskQuery } from '../../consensus/messages.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
-import { awaitsIncarnation, mayFound, type StartInfo } from '../../consensus/plan-start.ts';
+import { awaitsIncarnation, mayBootstrap, type StartInfo } from '../../consensus/plan-start.ts';
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
@@ -27,7 +27,7 @@ export class ClusterBootstrap {
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
-    this.#listenNs = dependencies.config.foundingDelayNs;
+    this.#listenNs = dependencies.config.bootstrapDelayNs;
     this.#polledNs = dependencies.platform.clock.nanoTime();
   }
 
@@ -64,7 +64,7 @@ export class ClusterBootstrap {
     if (isListening) {
       return awaitsIncarnation(record) ? 0 : undefined;
     }
-    return mayFound(record) ? record.diskId : 0;
+    return mayBootstrap(record) ? record.diskId : 0;
   }
 
   /**

@@ -30,9 +30,9 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   mtuLength: 0,
   isRejoining: true,
   hasLostData: false,
-  isFounding: false,
+  isBootstrapping: false,
   sourceId: 0,
-  founders: [],
+  initialMembers: [],
   hasReferencePeer: false,
   snapshots: [],
 };
@@ -145,8 +145,8 @@ export class DiskSurvey {
     const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
     const own = { correlationId, memberId: config.clusterMemberId, diskId, incarnationId, candidateTermId };
-    const founders = origin?.founderDiskIds.map((id) => ({ diskId: id })) ?? [];
-    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, founders, ...info });
+    const initialMembers = origin?.initialDiskIds.map((id) => ({ diskId: id })) ?? [];
+    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, initialMembers, ...info });
   }
 
   /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */

@@ -27,15 +27,15 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   const { record } = dependencies.memberFiles;
   const { origin } = record;
   const isAwaited = awaitsIncarnation(record);
-  const nextSurvey = member.beginSurveys({ isFounding: record.incarnationId === undefined }, undefined);
+  const nextSurvey = member.beginSurveys({ isBootstrapping: record.incarnationId === undefined }, undefined);
   let decision = member.decide(NO_SURVEY, undefined);
   while (decision === undefined) {
     decision = member.decide(yield* nextSurvey(), undefined);
   }
-  const { action, founderDiskIds = [], incarnationId } = decision;
+  const { action, initialDiskIds = [], incarnationId } = decision;
   const reason = 'it was restored after the others had begun their incarnation';
   joinIncarnation(dependencies, incarnationId, {
-    ...(isAwaited && origin && { origin: { ...origin, founderDiskIds } }),
+    ...(isAwaited && origin && { origin: { ...origin, initialDiskIds } }),
     ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),
   });
   return action !== 'repair';

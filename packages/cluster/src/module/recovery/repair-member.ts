@@ -87,7 +87,7 @@ export function* repairMember(
     const { incarnationId } = member.decide(survey, repairCause.kind) ?? {};
     const disks = ofIncarnation(survey.disks, incarnationId);
     // A member that still bootstraps the cluster has data, but does not offer it yet. So the repair waits for it.
-    if (incarnationId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
+    if (incarnationId !== undefined && !disks.some(({ isBootstrapping }) => isBootstrapping)) {
       const plan = planRejoin(settings, { ...survey, disks }, own);
       const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...survey, disks }, own, plan);
       if (

@@ -31,7 +31,7 @@ const PATIENCE = 2;
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 
 /** What the member tells the others about itself, besides what its record says. */
-type OwnReport = Partial<Pick<DiskReport, 'isFounding' | 'hasLostData'>>;
+type OwnReport = Partial<Pick<DiskReport, 'isBootstrapping' | 'hasLostData'>>;
 
 /** Returns a task that asks the other voters what is on their disks. */
 type NextSurvey = () => Task<Survey<DiskReport>>;

@@ -111,7 +111,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
   }
 
-  /** The founders by their ids, and then the nodes that were added. */
+  /** The initial members by their ids, and then the nodes that were added. */
   get nodes(): readonly SimulatedNode<Service>[] {
     return this.#nodes;
   }

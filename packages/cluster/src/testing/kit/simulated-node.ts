@@ -31,7 +31,7 @@ export interface NodeSetup<Service extends ClusteredService> {
 
 /** One member of a simulated cluster, on a machine of its own. */
 export class SimulatedNode<Service extends ClusteredService = ClusteredService> {
-  /** The index in `nodes`. For a founder it is also the member id. */
+  /** The index in `nodes`. For an initial member it is also the member id. */
   readonly id: number;
   /** Errors and warnings of all parts, from all starts. */
   readonly errors: Error[] = [];

@@ -79,7 +79,7 @@ export class BackupOriginFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset, value);
   }
 
-  /** Identifies the cluster since it was founded or restored. 0: it has none. */
+  /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

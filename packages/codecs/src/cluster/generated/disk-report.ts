@@ -216,13 +216,13 @@ export class DiskReportSnapshots {
   }
 }
 
-/** The fields of DiskReportFounders as a plain object. */
-export interface DiskReportFoundersFields {
+/** The fields of DiskReportInitialMembers as a plain object. */
+export interface DiskReportInitialMembersFields {
   readonly diskId: number;
 }
 
-/** The elements of `founders` of a DiskReport, one at a time. */
-export class DiskReportFounders {
+/** The elements of `initialMembers` of a DiskReport, one at a time. */
+export class DiskReportInitialMembers {
   buffer: AtomicBuffer = NO_BUFFER;
   /** Where the current element starts. */
   offset = 0;
@@ -264,7 +264,7 @@ export class DiskReportFounders {
       this.#advance();
     }
     if (this.count >= 65534) {
-      throw new RangeError(`too many elements in DiskReportFounders: count=${this.count}`);
+      throw new RangeError(`too many elements in DiskReportInitialMembers: count=${this.count}`);
     }
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
@@ -273,7 +273,7 @@ export class DiskReportFounders {
   }
 
   /** Adds an element for each plain object. */
-  addAll(elements: readonly DiskReportFoundersFields[]): this {
+  addAll(elements: readonly DiskReportInitialMembersFields[]): this {
     for (const element of elements) {
       this.add().set(element);
     }
@@ -294,12 +294,12 @@ export class DiskReportFounders {
   }
 
   /** Gives a view of each element, from the first. No cursor moves. */
-  *[Symbol.iterator](): Generator<DiskReportFounders> {
+  *[Symbol.iterator](): Generator<DiskReportInitialMembers> {
     const { buffer, count, actingVersion } = this;
     const start = this.#start;
     let offset = start + 4;
     for (let passed = 1; passed <= count; passed++) {
-      const element = new DiskReportFounders().wrap(buffer, start, actingVersion);
+      const element = new DiskReportInitialMembers().wrap(buffer, start, actingVersion);
       element.offset = offset;
       element.#passed = passed;
       yield element;
@@ -317,14 +317,14 @@ export class DiskReportFounders {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): DiskReportFoundersFields {
+  toObject(): DiskReportInitialMembersFields {
     return {
       diskId: this.diskId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: DiskReportFoundersFields): this {
+  set(values: DiskReportInitialMembersFields): this {
     this.diskId = values.diskId;
     return this;
   }
@@ -360,10 +360,10 @@ export interface DiskReportFields {
   readonly diskId: number;
   readonly incarnationId: number;
   readonly hasLostData: boolean;
-  readonly isFounding: boolean;
+  readonly isBootstrapping: boolean;
   readonly sourceId: number;
   readonly snapshots: readonly DiskReportSnapshotsFields[];
-  readonly founders: readonly DiskReportFoundersFields[];
+  readonly initialMembers: readonly DiskReportInitialMembersFields[];
 }
 
 /**
@@ -512,7 +512,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 64, value);
   }
 
-  /** Identifies the cluster since it was founded or restored. 0: it has none. */
+  /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 72);
   }
@@ -531,11 +531,11 @@ export class DiskReportFlyweight implements SbeFlyweight {
   }
 
   /** The sender has restored or imported data, and waits for an incarnation id. */
-  get isFounding(): boolean {
+  get isBootstrapping(): boolean {
     return this.buffer.getInt32(this.offset + 84) === 1;
   }
 
-  set isFounding(value: boolean) {
+  set isBootstrapping(value: boolean) {
     this.buffer.putInt32(this.offset + 84, value ? 1 : 0);
   }
 
@@ -562,22 +562,22 @@ export class DiskReportFlyweight implements SbeFlyweight {
     return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
-  get #foundersStart(): number {
+  get #initialMembersStart(): number {
     return DiskReportSnapshots.end(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
   /** Each access gives a new cursor, before the first element. */
-  get founders(): DiskReportFounders {
-    return this.foundersWith(new DiskReportFounders());
+  get initialMembers(): DiskReportInitialMembers {
+    return this.initialMembersWith(new DiskReportInitialMembers());
   }
 
-  /** Moves a cursor that you keep to the start of `founders`, which allocates nothing. */
-  foundersWith(cursor: DiskReportFounders): DiskReportFounders {
-    return cursor.wrap(this.buffer, this.#foundersStart, this.actingVersion);
+  /** Moves a cursor that you keep to the start of `initialMembers`, which allocates nothing. */
+  initialMembersWith(cursor: DiskReportInitialMembers): DiskReportInitialMembers {
+    return cursor.wrap(this.buffer, this.#initialMembersStart, this.actingVersion);
   }
 
   get encodedLength(): number {
-    const end = DiskReportFounders.end(this.buffer, this.#foundersStart, this.actingVersion);
+    const end = DiskReportInitialMembers.end(this.buffer, this.#initialMembersStart, this.actingVersion);
     return end - this.messageStart;
   }
 
@@ -592,9 +592,9 @@ export class DiskReportFlyweight implements SbeFlyweight {
     if (end < 0) {
       return tooShortFor('snapshots', length);
     }
-    end = DiskReportFounders.end(this.buffer, end, this.actingVersion, limit);
+    end = DiskReportInitialMembers.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
-      return tooShortFor('founders', length);
+      return tooShortFor('initialMembers', length);
     }
     return undefined;
   }
@@ -616,10 +616,10 @@ export class DiskReportFlyweight implements SbeFlyweight {
       diskId: this.diskId,
       incarnationId: this.incarnationId,
       hasLostData: this.hasLostData,
-      isFounding: this.isFounding,
+      isBootstrapping: this.isBootstrapping,
       sourceId: this.sourceId,
       snapshots: Array.from(this.snapshots, (element) => element.toObject()),
-      founders: Array.from(this.founders, (element) => element.toObject()),
+      initialMembers: Array.from(this.initialMembers, (element) => element.toObject()),
     };
   }
 
@@ -640,10 +640,10 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.diskId = values.diskId;
     this.incarnationId = values.incarnationId;
     this.hasLostData = values.hasLostData;
-    this.isFounding = values.isFounding;
+    this.isBootstrapping = values.isBootstrapping;
     this.sourceId = values.sourceId;
     this.snapshots.addAll(values.snapshots);
-    this.founders.addAll(values.founders);
+    this.initialMembers.addAll(values.initialMembers);
     return this;
   }
 

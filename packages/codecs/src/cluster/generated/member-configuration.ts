@@ -265,7 +265,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Term that has ended with the change to these members. -1: they are the founders. */
+  /** Term that has ended with the change to these members. -1: they are the initial members. */
   get changeTermId(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }

@@ -70,7 +70,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Identifies the cluster since it was founded or restored. 0: it has none. */
+  /** Identifies the cluster since it was bootstrapped or restored. 0: it has none. */
   get incarnationId(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
