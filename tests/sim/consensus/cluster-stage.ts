@@ -89,7 +89,7 @@ export class ClusterStage {
   #processes: readonly MemberProcess[] = [];
   #sessionCount = 0;
   /** Members with new disks that wait for the answers of the others, and since when. */
-  readonly #surveyStartsMs = new Map<number, number>();
+  readonly #probeStartsMs = new Map<number, number>();
 
   constructor(seed: number, { memberCount, referenceMemberIds = [], settings = {}, syncsVotes = true }: StageOptions) {
     this.random = new SeededRandom(seed);
@@ -143,7 +143,7 @@ export class ClusterStage {
   }
 
   start(memberId: number): void {
-    if (this.#surveyStartsMs.has(memberId)) {
+    if (this.#probeStartsMs.has(memberId)) {
       return;
     }
     this.note(memberId, 'starts');
@@ -172,12 +172,12 @@ export class ClusterStage {
     this.note(memberId, 'gets a new disk');
     disk.loseEverything();
     disk.isRejoining = true;
-    this.#surveyStartsMs.set(memberId, this.nowMs);
+    this.#probeStartsMs.set(memberId, this.nowMs);
   }
 
   step(): void {
-    for (const [memberId, startMs] of this.#surveyStartsMs) {
-      this.#survey(memberId, this.nowMs - startMs);
+    for (const [memberId, startMs] of this.#probeStartsMs) {
+      this.#recoveryProbe(memberId, this.nowMs - startMs);
     }
     this.nowMs += STEP_MS;
     for (const memberId of this.memberIds) {
@@ -282,7 +282,7 @@ export class ClusterStage {
     }
   }
 
-  #survey(memberId: number, waitedMs: number): void {
+  #recoveryProbe(memberId: number, waitedMs: number): void {
     const disks = this.disks
       .filter((_, id) => this.reachableProcess(id, memberId) !== undefined)
       .map(({ isRejoining, latestTermId, log }) => ({
@@ -301,7 +301,7 @@ export class ClusterStage {
       disk.isRejoining = plan.isRejoining;
       disk.storeCandidateTerm(plan.candidateTermId, true);
       this.network.drain(memberId); // real streams are ordered, so the answers come after all older messages
-      this.#surveyStartsMs.delete(memberId);
+      this.#probeStartsMs.delete(memberId);
       this.start(memberId);
     }
   }

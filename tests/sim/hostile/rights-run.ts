@@ -75,14 +75,14 @@ export function chooseRightsPlan(seed: number): RightsPlan {
   const careful = chooseAttack(random, rights, rights.length === 0 ? SLIP_RATE : 0);
   // Each seed also tries each row of the table.
   const base = chooseAttack(random, rights, SLIP_RATE);
-  const survey = { ...base, steps: [...base.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
+  const sweep = { ...base, steps: [...base.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
   return {
     nodes: random.pick([1, 1, 1, 3]),
     role: random.chance(0.1) ? 'replica' : 'client',
     rights,
     disk: random.pick(['large', 'large', 'small', 'filling', 'full']),
     hasRestart: random.chance(0.3),
-    attacks: [careful, survey, chooseAttack(random, rights, SLIP_RATE)],
+    attacks: [careful, sweep, chooseAttack(random, rights, SLIP_RATE)],
   };
 }
 

@@ -213,7 +213,7 @@ export interface ReadPosition extends Omit<ReadMessage, 'type'> {
   readonly logPosition: number;
 }
 
-export type SurveyMessage = DiskQuery | DiskReport;
+export type RecoveryProbeMessage = DiskQuery | DiskReport;
 
 /** The messages that elect leaders and replicate the log. */
 export type MemberMessage =

@@ -17,8 +17,8 @@ export const NO_INCARNATION = 0;
 export type PeerDisk = LogEnd &
   Pick<DiskReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
-export interface Survey<Disk = PeerDisk> {
-  /** One for each other member that has answered the last survey. */
+export interface ProbeResult<Disk = PeerDisk> {
+  /** One for each other member that has answered the last recovery probe. */
   readonly disks: readonly Disk[];
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */
@@ -62,7 +62,7 @@ const ID_LIMIT = 2 ** 48;
 export function chooseIncarnation(
   own: { readonly diskId: number; readonly incarnationId?: number | undefined },
   memberCount: number,
-  { disks, hasReferenceMember }: Pick<Survey<Identity>, 'disks' | 'hasReferenceMember'>,
+  { disks, hasReferenceMember }: Pick<ProbeResult<Identity>, 'disks' | 'hasReferenceMember'>,
 ): number | undefined {
   if (own.incarnationId !== undefined && own.incarnationId !== NO_INCARNATION) {
     return own.incarnationId;
@@ -91,9 +91,9 @@ export function incarnationText(incarnationId: number): string {
 }
 
 /** @returns undefined while the member must keep what it has, and wait for more answers. */
-export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): RejoinPlan | undefined {
-  const { disks, leadershipTermId } = survey;
-  const logPosition = chooseStart(survey);
+export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
+  const { disks, leadershipTermId } = probeResult;
+  const logPosition = chooseStart(probeResult);
   if (logPosition === undefined) {
     return undefined;
   }
@@ -107,11 +107,11 @@ export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): Rej
     leadershipTermId !== NULL_VALUE ||
     disks.some((disk) => disk.logPosition > 0 || disk.hasLostData);
   // A new cluster needs all members. The silent one may have the data, as when a cluster grows.
-  const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, survey));
+  const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
-      ? canLeaveForRepair(settings.memberIds.length, disks) && hasIntactCopy(settings, survey, own)
-      : own.kind === 'EMPTY' || hasIntactCopy(settings, survey, own);
+      ? canLeaveForRepair(settings.memberIds.length, disks) && hasIntactCopy(settings, probeResult, own)
+      : own.kind === 'EMPTY' || hasIntactCopy(settings, probeResult, own);
   const candidateTermId = Math.max(leadershipTermId, ...disks.map((disk) => disk.candidateTermId));
   return knowsPromises && mayDiscard ? { isRejoining, candidateTermId, logPosition } : undefined;
 }
@@ -121,7 +121,12 @@ export function planRejoin(settings: Settings, survey: Survey, own = EMPTY): Rej
  * majority without this member must have all that is committed: snapshots beyond its log prove that, as do the answers
  * of such a majority.
  */
-export function mayDiscardEarly({ memberIds }: Settings, { disks }: Survey, own: OwnDisk, plan: RejoinPlan): boolean {
+export function mayDiscardEarly(
+  { memberIds }: Settings,
+  { disks }: ProbeResult,
+  own: OwnDisk,
+  plan: RejoinPlan,
+): boolean {
   const neededPosition = Math.max(own.commitPosition, plan.logPosition);
   const holders = disks.filter(({ isRejoining, logPosition }) => !isRejoining && logPosition >= neededPosition);
   const isOvertaken = own.logEnd !== undefined && plan.logPosition > own.logEnd.logPosition;
@@ -165,14 +170,18 @@ function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): bool
 }
 
 /** Whether the intact members have all that this member knows to be committed, or may have helped to commit. */
-function hasIntactCopy({ memberIds }: Settings, survey: Survey, { commitPosition, logEnd }: OwnDisk): boolean {
-  const intact = survey.disks.filter(({ isRejoining }) => !isRejoining);
+function hasIntactCopy(
+  { memberIds }: Settings,
+  probeResult: ProbeResult,
+  { commitPosition, logEnd }: OwnDisk,
+): boolean {
+  const intact = probeResult.disks.filter(({ isRejoining }) => !isRejoining);
   const hasConfirmed =
     intact.length > memberIds.length - quorumSize(memberIds.length) ||
     (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0));
   return (
     (hasConfirmed && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
-    (survey.hasReferenceMember && survey.leadershipTermId !== NULL_VALUE)
+    (probeResult.hasReferenceMember && probeResult.leadershipTermId !== NULL_VALUE)
   );
 }
 
@@ -180,7 +189,7 @@ function hasIntactCopy({ memberIds }: Settings, survey: Survey, { commitPosition
  * After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has
  * another member among the witnesses.
  */
-function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waitedMs }: Survey): boolean {
+function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waitedMs }: ProbeResult): boolean {
   const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
   const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
   return (
@@ -193,7 +202,7 @@ function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waited
  * The newest snapshots from which all have the log. Members of the reference can't install snapshots, so beside them
  * it is the oldest ones: this member may lead later, and must have the log that they need.
  */
-function chooseStart({ disks, hasReferenceMember }: Survey): number | undefined {
+function chooseStart({ disks, hasReferenceMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
   return [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
     .filter((position) => position >= earliest)

@@ -171,7 +171,7 @@ export class ActiveMember {
       { ...serviceRequestHandlers({ ...shared, ...dependencies, view }), ...tools },
       { costListener: clients.admission, onCloseReader: (id) => clients.readers.onServiceClose(id) },
     );
-    shared.roster.onChange(() => updateLogDestinations(log));
+    shared.membership.onChange(() => updateLogDestinations(log));
     extension?.start(extensionControl(sessions, clients));
   }
 
@@ -238,7 +238,7 @@ export class ActiveMember {
   /** Names the part that gets each kind of message from the other members. */
   #createInboxHandlers(
     { progresses }: MemberDependencies,
-    { inbox, survey }: StartedMember,
+    { inbox, recoveryProbe }: StartedMember,
     { backups, configurations }: { backups: BackupRequests; configurations: ConfigurationExchange },
   ): InboxHandlers {
     const { submit } = this.#logDependencies;
@@ -247,7 +247,7 @@ export class ActiveMember {
         this.#timeKeeper.onMessage(message, origin);
         this.#events.onMessage(message);
         progresses.onMessage(message, this.#now.ns);
-        survey.onMessage(message);
+        recoveryProbe.onMessage(message);
         submit(message);
         if (message.type === 'AppendPosition' && message.flags >> APPEND_POSITION_DISK_SHIFT !== 0) {
           this.#reserve.onLowFollower(message.followerMemberId);
@@ -255,12 +255,12 @@ export class ActiveMember {
       },
       reads: (message) => this.#queries.onMessage(message),
       readers: (message) => this.#clients.readers.onReadPosition(message),
-      survey: (message) => {
+      recoveryProbe: (message) => {
         if (message.type === 'DiskQuery') {
           this.#reserve.onDiskQuery(message, this.#now.ns);
-          survey.report(message, this.#logDependencies, inbox.hasReferencePeer);
+          recoveryProbe.report(message, this.#logDependencies, inbox.hasReferencePeer);
         } else {
-          survey.onMessage(message);
+          recoveryProbe.onMessage(message);
         }
       },
       digests: (message) => this.#divergence.onMessage(message),
@@ -424,7 +424,10 @@ export class ActiveMember {
 }
 
 /** The members that may not know this member's address. A follower that has a leader need not be found by others. */
-function lostIds({ roster }: ModuleDependencies, { followerIdsInStep, role, leaderMemberId }: ConsensusView): number[] {
-  const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : roster.others.map(({ id }) => id);
+function lostIds(
+  { membership }: ModuleDependencies,
+  { followerIdsInStep, role, leaderMemberId }: ConsensusView,
+): number[] {
+  const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : membership.others.map(({ id }) => id);
   return ids.filter((id) => !followerIdsInStep.includes(id));
 }

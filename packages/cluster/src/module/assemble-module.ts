@@ -42,8 +42,8 @@ import { addModuleCounters, awaitFreeClusterId } from '../status/component-count
 import { Pauses } from '../status/pauses.ts';
 import { Readiness } from '../status/readiness.ts';
 import type { ConsensusModulePlan } from './base/consensus-module-options.ts';
+import { CurrentMembership } from './base/current-membership.ts';
 import { ExtensionHost } from './base/extension-host.ts';
-import { Roster } from './base/roster.ts';
 import { ServiceAcks } from './base/service-acks.ts';
 import { ServiceLink } from './base/service-link.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
@@ -63,7 +63,7 @@ interface Resources {
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
   /** Undefined if the member must ask a cluster for it. */
-  readonly membership: StoredMembership | undefined;
+  readonly storedMembership: StoredMembership | undefined;
 }
 
 export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
@@ -95,7 +95,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     }
     keepAccessGuards(files, clusterDirectoryName, plan.policy);
     const errors = new ServerErrors(markFile, platform.clock, plan);
-    let membership: StoredMembership | undefined;
+    let storedMembership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
       canRepair: config.rejoinEnabled,
       identify: (record) => {
@@ -103,13 +103,13 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
         if (identity.action === 'refuse') {
           throw refusalError(identity, clusterDirectoryName);
         }
-        membership = identity.action === 'start' ? identity.membership : undefined;
-        return membership;
+        storedMembership = identity.action === 'start' ? identity.membership : undefined;
+        return storedMembership;
       },
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
     });
-    return connect(plan, { markFile, errors, memberFiles, membership });
+    return connect(plan, { markFile, errors, memberFiles, storedMembership });
   });
 }
 
@@ -121,7 +121,7 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
     aeronDirectoryName: config.aeronDirectoryName,
     clientName:
       config.agentRoleName ??
-      `consensus-module clusterId=${config.clusterId} memberId=${resources.membership?.memberId ?? 'new'}`,
+      `consensus-module clusterId=${config.clusterId} memberId=${resources.storedMembership?.memberId ?? 'new'}`,
     useConductorAgentInvoker: true,
     errorHandler: onError,
     subscriberErrorHandler: (error) => {
@@ -146,32 +146,32 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     ServiceLink.open(aeron, given.config),
     MemberInbox.open(aeron, given.config),
   ]);
-  const membership =
-    resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
-  if (resources.membership === undefined) {
+  const storedMembership =
+    resources.storedMembership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
+  if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
     // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised
     // nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
-    const refusal = ownerRefusal(isOwned ? memberId : undefined, membership.memberId);
+    const refusal = ownerRefusal(isOwned ? memberId : undefined, storedMembership.memberId);
     if (refusal !== undefined) {
       throw refusalError(refusal, given.config.clusterDirectoryName);
     }
-    memberFiles.change(membership);
-    notice(`member ${membership.memberId} has joined the cluster`);
+    memberFiles.change(storedMembership);
+    notice(`member ${storedMembership.memberId} has joined the cluster`);
   }
-  const roster = new Roster(memberFiles, membership);
+  const membership = new CurrentMembership(memberFiles, storedMembership);
   const { join } = given.config;
-  const isNamed = join.length === 0 || roster.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
-  if (resources.membership !== undefined && !isNamed) {
-    const details = `join=${join} members=${roster.members.map(addressOf)}`;
+  const isNamed = join.length === 0 || membership.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
+  if (resources.storedMembership !== undefined && !isNamed) {
+    const details = `join=${join} members=${membership.members.map(addressOf)}`;
     notice(`the member stays in the cluster of its directory, although join names none of its members: ${details}`);
   }
-  const id = roster.memberId;
+  const id = membership.memberId;
   const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });
   const plan = { ...given, config };
-  const digests = new DigestExchange(id, roster.voters);
-  roster.onChange(() => digests.setVoters(roster.voters));
+  const digests = new DigestExchange(id, membership.voters);
+  membership.onChange(() => digests.setVoters(membership.voters));
   const counters = await addModuleCounters(aeron, config);
   errors.counter = counters.errors;
   const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
@@ -185,7 +185,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     clusterClock,
     recordingLog: memberFiles.recordingLog,
     memberFiles,
-    roster,
+    membership,
     counters,
     readiness: new Readiness(counters.problems, notice),
     pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, notice }),

@@ -153,14 +153,14 @@ export class EffectActions {
         const { clusterClock, recordingLog } = this.#dependencies;
         const { recordingId } = recording;
         const timestamp = termTimestamp(clusterClock.time(), recordingLog.terms.at(-1)?.timestamp);
-        const { roster } = this.#dependencies;
-        roster.store((effect.configuration as MemberConfiguration | undefined) ?? roster.configuration, () =>
+        const { membership } = this.#dependencies;
+        membership.store((effect.configuration as MemberConfiguration | undefined) ?? membership.configuration, () =>
           recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp }),
         );
         break;
       }
       case 'storeConfiguration':
-        this.#dependencies.roster.store(effect.configuration as MemberConfiguration);
+        this.#dependencies.membership.store(effect.configuration as MemberConfiguration);
         break;
       case 'addLiveLog':
         this.#tasks.set('addLiveLog', this.#addLiveLog());

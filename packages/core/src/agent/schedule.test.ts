@@ -181,16 +181,16 @@ describe('a schedule', () => {
     expect([pass(), pass()]).toEqual(['abc', 'ba']);
   });
 
-  it('surveys the sockets once in a pass: first, or after the first stage if that is due', () => {
+  it('scans the sockets once in a pass: first, or after the first stage if that is due', () => {
     const { add, pass, platform } = scene();
     const [first, second] = [add('a'), add('b', undefined, { stage: 1 })];
     pass();
-    const survey = jest.fn(() => first.wake());
-    platform.watches.surveySockets = survey;
+    const scan = jest.fn(() => first.wake());
+    platform.watches.scanSockets = scan;
     expect(pass()).toBe('a');
-    survey.mockImplementation(() => second.wake());
+    scan.mockImplementation(() => second.wake());
     first.wake();
-    expect([pass(), survey.mock.calls.length]).toEqual(['ab', 2]);
+    expect([pass(), scan.mock.calls.length]).toEqual(['ab', 2]);
   });
 
   it('rests in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {

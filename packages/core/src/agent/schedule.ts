@@ -341,10 +341,10 @@ export class Schedule implements JobWork {
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
-        // The sockets are surveyed once in a pass. A first stage that is due does not wait for that system call.
-        if (watches?.isSurveyDue === true && stage.length === 0 && !isNested) {
-          watches.isSurveyDue = false;
-          watches.surveySockets?.();
+        // The sockets are scanned once in a pass. A first stage that is due does not wait for that system call.
+        if (watches?.isScanDue === true && stage.length === 0 && !isNested) {
+          watches.isScanDue = false;
+          watches.scanSockets?.();
         }
         if (stage.length > 0) {
           if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
@@ -352,9 +352,9 @@ export class Schedule implements JobWork {
             return workCount + 1; // so that no caller takes the agent for idle
           }
           workCount += this.#visit(stage);
-          if (watches?.isSurveyDue === true) {
-            watches.isSurveyDue = false;
-            watches.surveySockets?.();
+          if (watches?.isScanDue === true) {
+            watches.isScanDue = false;
+            watches.scanSockets?.();
           }
         }
       }
@@ -444,7 +444,7 @@ export class Schedule implements JobWork {
     }
     const { watches } = this;
     if (watches?.isWoken === true) {
-      watches.isSurveyDue = true;
+      watches.isScanDue = true;
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
         this.#probeNs = nowNs + watches.probe.intervalNs / 2; // a timer of the event loop can be early
         watches.probe.look();

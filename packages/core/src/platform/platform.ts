@@ -264,7 +264,7 @@ export interface DatagramOptions {
   readonly isBulkReceiver?: boolean;
   /**
    * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll
-   * itself. A transport with `survey` calls it from there.
+   * itself. A transport with `scan` calls it from there.
    */
   readonly onReadable?: () => void;
 }
@@ -384,7 +384,7 @@ export interface Datagrams {
    * Calls `onReadable` of each socket that has a datagram and was polled before. Absent if datagrams arrive on the
    * event loop.
    */
-  readonly survey?: (() => void) | undefined;
+  readonly scan?: (() => void) | undefined;
   /** The operating system's default and maximum length of socket buffers, in bytes; 0 if unknown. */
   bufferLimits(): Promise<SocketBufferLimits>;
 }

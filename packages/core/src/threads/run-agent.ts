@@ -51,7 +51,7 @@ export interface ThreadPlatform extends Platform {
 export function threadPlatform(platform: Platform): ThreadPlatform {
   const eventLoop = new EventLoopUse(platform);
   const watches = new WatchSet(new Sleeper());
-  watches.surveySockets = platform.datagrams.survey;
+  watches.scanSockets = platform.datagrams.scan;
   return { ...platform, ...eventLoop.platform, eventLoop, watches };
 }
 

@@ -37,10 +37,10 @@ export class WatchSet {
   isWoken = false;
   /** Whether jobs arm their wait queues. If not, a job polls from its next signal on. */
   isArming = false;
-  /** See `Datagrams.survey`. */
-  surveySockets: (() => void) | undefined = undefined;
-  /** Whether the current pass has not surveyed the sockets yet. */
-  isSurveyDue = false;
+  /** See `Datagrams.scan`. */
+  scanSockets: (() => void) | undefined = undefined;
+  /** Whether the current pass has not scanned the sockets yet. */
+  isScanDue = false;
 
   constructor(sleeper: Sleeper) {
     this.sleeper = sleeper;

@@ -210,7 +210,7 @@ export class SearchedMember {
 
   #carryOut(effect: Effect): Input[] {
     const { configuration, entries, terms } = this.disk;
-    // As `Roster.store` does it.
+    // As `CurrentMembership.store` does it.
     const stored = (next: Configuration | undefined): MemberConfiguration | undefined =>
       configuration && withMovesOf((next ?? configuration) as MemberConfiguration, configuration, 0);
     switch (effect.type) {

@@ -13,9 +13,9 @@ import type { ClusterClock } from '../../state/cluster-clock.ts';
 import type { ModuleCounters } from '../../status/component-counters.ts';
 import type { Pauses } from '../../status/pauses.ts';
 import type { Readiness } from '../../status/readiness.ts';
+import type { CurrentMembership } from './current-membership.ts';
 import type { ExtensionHost } from './extension-host.ts';
 import type { ClusterEvents } from './member-events.ts';
-import type { Roster } from './roster.ts';
 
 export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;
@@ -26,7 +26,7 @@ export interface ModuleDependencies {
   readonly clusterClock: ClusterClock;
   readonly recordingLog: RecordingLog;
   readonly memberFiles: MemberFiles;
-  readonly roster: Roster;
+  readonly membership: CurrentMembership;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
   readonly pauses: Pauses;

@@ -59,7 +59,7 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
 
 /** The voters, and the incarnation. A client of the reference gets only the voters, because it can't read more. */
 export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
-  const endpoints = formatIngressEndpoints(dependencies.roster.votingMembers);
+  const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 

@@ -14,13 +14,13 @@ const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 
 /** Selects the settings that the consensus rules need. */
 export function consensusSettings(
-  { config, roster }: Pick<ModuleDependencies, 'config' | 'roster'>,
+  { config, membership }: Pick<ModuleDependencies, 'config' | 'membership'>,
   { termBufferLength }: LogFormat,
   random: () => number,
 ): ConsensusSettings {
   return {
     memberId: config.clusterMemberId,
-    memberIds: roster.repairIds,
+    memberIds: membership.repairIds,
     appointedLeaderId: config.appointedLeaderId,
     startupCanvassTimeoutMs: config.startupCanvassTimeoutNs / NS_PER_MS,
     restartCanvassTimeoutMs: config.restartCanvassTimeoutNs / NS_PER_MS,

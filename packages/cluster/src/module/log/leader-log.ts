@@ -36,12 +36,12 @@ export function* openLogPublication(
 }
 
 /** No-op unless the member leads. A follower can move during a term, and the quorum may depend on it. */
-export function updateLogDestinations({ config, roster, streams }: LogDependencies): void {
+export function updateLogDestinations({ config, membership, streams }: LogDependencies): void {
   const { logEndpoints: old, publication } = streams;
   if (publication === undefined || publication.isClosed || !hasDestinations(config)) {
     return;
   }
-  streams.logEndpoints = roster.others.map(({ logEndpoint }) => logEndpoint);
+  streams.logEndpoints = membership.others.map(({ logEndpoint }) => logEndpoint);
   for (const endpoint of old.filter((each) => !streams.logEndpoints.includes(each))) {
     publication.asyncRemoveDestination(ChannelUri.createDestinationUri(config.logChannel, endpoint));
   }

@@ -45,7 +45,7 @@ export function hasDestinations({ logChannel }: Pick<ConsensusModuleConfig, 'log
  * @param format undefined for a new log.
  */
 export function publicationChannel(
-  { config, roster }: Pick<ModuleDependencies, 'config' | 'roster'>,
+  { config, membership }: Pick<ModuleDependencies, 'config' | 'membership'>,
   tags: readonly [number, number],
   position: number,
   format: LogFormat | undefined,
@@ -54,7 +54,7 @@ export function publicationChannel(
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
   if (uri.isUdp) {
-    uri.put('ssc', String(roster.voters.quorum === 1));
+    uri.put('ssc', String(membership.voters.quorum === 1));
     if (hasDestinations(config)) {
       uri.put('control-mode', 'manual');
       const control = ChannelUri.replacePortWithWildcard(config.member.logEndpoint);

@@ -38,9 +38,9 @@ const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null
 
 /** Copies the log from the archive of the leader. */
 function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Task<ReplicationEnded> {
-  const { archive, config, recording, roster, submit } = dependencies;
+  const { archive, config, recording, membership, submit } = dependencies;
   const { leaderMemberId, leaderRecordingId, stopPosition } = effect;
-  const source = memberSource(config, archive, roster.get(leaderMemberId));
+  const source = memberSource(config, archive, membership.get(leaderMemberId));
   const ids = { srcRecordingId: leaderRecordingId, dstRecordingId: recording.recordingId };
   const copy = { ...ids, position: recording.position, hasSynced: false };
   const onProgress = (position: number): void => submit({ type: 'replicationProgress', position });

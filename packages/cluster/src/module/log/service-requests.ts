@@ -18,7 +18,8 @@ import type { ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLink, ServiceRequestHandlers } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 
-export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config' | 'events' | 'platform' | 'roster'> {
+export interface ServiceRequestTargets
+  extends Pick<ModuleDependencies, 'config' | 'events' | 'platform' | 'membership'> {
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
@@ -51,9 +52,9 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
 }
 
 function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
-  const { platform, progresses, roster, serviceLink, view } = targets;
-  const { memberId, votingMembers: members } = roster;
-  const standbys = roster.members.filter((member) => !members.includes(member));
+  const { platform, progresses, membership, serviceLink, view } = targets;
+  const { memberId, votingMembers: members } = membership;
+  const standbys = membership.members.filter((member) => !members.includes(member));
   const leaderMemberId = view?.leaderMemberId ?? -1;
   if (!isExtended) {
     const activeMembers = formatClusterMembers(members);

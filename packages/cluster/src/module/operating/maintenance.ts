@@ -42,7 +42,7 @@ export class Maintenance {
     this.#dependencies = dependencies;
     this.#view = view;
     this.#started = started;
-    this.recovery = new RecoveryWatch(dependencies, view, started.survey, started.isGreeted);
+    this.recovery = new RecoveryWatch(dependencies, view, started.recoveryProbe, started.isGreeted);
   }
 
   get isLeader(): boolean {
@@ -64,7 +64,7 @@ export class Maintenance {
 
   /**
    * Makes one attempt, at once, because the checks of a change hold only for now. Whoever wants the change sees from
-   * the roster whether it has happened.
+   * the membership whether it has happened.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
@@ -85,9 +85,9 @@ export class Maintenance {
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      const { inbox, survey } = this.#started;
+      const { inbox, recoveryProbe } = this.#started;
       const request = { snapshotCount, isDryRun, hasReferencePeer: inbox.hasReferencePeer };
-      this.#diskTasks.add(purge(this.#dependencies, survey, request), outcome);
+      this.#diskTasks.add(purge(this.#dependencies, recoveryProbe, request), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';
       outcome.reject(

@@ -133,8 +133,8 @@ export class MemberChanges {
         this.#onAnswer(correlationId, this.#ask(pending, correlationId));
       }
     }
-    const { roster, view } = this.#dependencies;
-    for (const { id, role } of roster.configuration.members) {
+    const { membership, view } = this.#dependencies;
+    for (const { id, role } of membership.configuration.members) {
       if (role === 'learner' && view.followerIdsInStep.includes(id)) {
         this.decide({ action: 'promote', target: String(id), address: '' });
       }
@@ -162,12 +162,12 @@ export class MemberChanges {
 
   /** Takes the next step, if this member leads. */
   decide(request: MemberRequest): MemberAnswer {
-    const { config, roster, view } = this.#dependencies;
+    const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
       return { code: 'ASK_AGAIN', text: view.problem === undefined ? ELECTING : `${view.problem}. ${NEEDS_LEADER}` };
     }
-    const info = { leaderId: roster.memberId, idsInStep: view.followerIdsInStep };
-    const plan = planChange(roster.configuration, request, info);
+    const info = { leaderId: membership.memberId, idsInStep: view.followerIdsInStep };
+    const plan = planChange(membership.configuration, request, info);
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
     }
@@ -219,7 +219,7 @@ export class MemberChanges {
     }
     checkLength(endpoints);
     const joining = memberWith({ id: 0, endpoints });
-    const known = memberLike(this.#dependencies.roster.configuration.members, joining);
+    const known = memberLike(this.#dependencies.membership.configuration.members, joining);
     const onEnd = (answer: MemberAnswer): void => {
       if (answer.code === 'REFUSED') {
         links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer), identity);
@@ -279,7 +279,7 @@ export class MemberChanges {
     stop: NonNullable<PendingRequest['stop']>,
     nowNs: number,
   ): MemberAnswer | undefined {
-    const { roster, view } = this.#dependencies;
+    const { membership, view } = this.#dependencies;
     const { request, isBegun, lastText, unansweredCount } = pending;
     const onlyReads = request.action === 'list' || request.action === 'find';
     if (onlyReads || (!isBegun && unansweredCount <= 0)) {
@@ -287,7 +287,7 @@ export class MemberChanges {
       return { code: 'ASK_AGAIN', text };
     }
     const { ending } = this.#peers.configurations;
-    const plan = planChange(ending?.configuration ?? roster.configuration, request, NO_LEADER);
+    const plan = planChange(ending?.configuration ?? membership.configuration, request, NO_LEADER);
     if (plan.type === 'done' && (ending !== undefined || view.isConfigurationCommitted)) {
       return { ...plan, code: 'DONE' };
     }
@@ -298,7 +298,7 @@ export class MemberChanges {
 
   /** A follower hears only its leader, so it leaves out the members that it does not hear. */
   #tellBuild(nowNs: number): void {
-    const { roster, view } = this.#dependencies;
+    const { membership, view } = this.#dependencies;
     const { leadershipTermId } = view;
     const isDue = leadershipTermId !== this.#told.leadershipTermId || nowNs >= this.#told.atNs + BUILD_INTERVAL_NS;
     if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
@@ -306,7 +306,7 @@ export class MemberChanges {
       this.#told = { leadershipTermId, atNs: nowNs };
       this.#peers.links.send(view.leaderMemberId, {
         type: 'MemberBuild',
-        memberId: roster.memberId,
+        memberId: membership.memberId,
         build,
         newestLevel,
       });
@@ -314,12 +314,12 @@ export class MemberChanges {
   }
 
   #states(): MemberState[] {
-    const { config, platform, roster, view } = this.#dependencies;
+    const { config, platform, membership, view } = this.#dependencies;
     const { commitPosition, followerIdsInStep, leaderMemberId, role } = view;
     const nowMs = platform.clock.nanoTime() / NS_PER_MS;
     const maxSilentMs = (MISSED_HEARTBEATS_MAX * config.leaderHeartbeatIntervalNs) / NS_PER_MS;
-    const states = roster.configuration.members.map(({ id }) => {
-      const isSelf = id === roster.memberId;
+    const states = membership.configuration.members.map(({ id }) => {
+      const isSelf = id === membership.memberId;
       const isLeader = id === leaderMemberId;
       const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
       const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
@@ -345,7 +345,7 @@ export class MemberChanges {
   }
 
   #membersWith(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
-    return this.#dependencies.roster.configuration.members.map((member) => {
+    return this.#dependencies.membership.configuration.members.map((member) => {
       const { id, role } = member;
       return { id, address: addressOf(memberWith(member)), role, ...states.find((each) => each.id === id) };
     });
@@ -353,7 +353,7 @@ export class MemberChanges {
 
   #ask(pending: PendingRequest, correlationId: number): MemberAnswer | undefined {
     const { request } = pending;
-    const { roster, view } = this.#dependencies;
+    const { membership, view } = this.#dependencies;
     const { ending } = this.#peers.configurations;
     if (ending !== undefined) {
       const plan = planChange(ending.configuration, request, NO_LEADER);
@@ -367,7 +367,7 @@ export class MemberChanges {
     if (this.#peers.inbox.hasReferencePeer) {
       return { code: 'REFUSED', text: this.#obstacle() ?? '' }; // the leader may be one, and would not answer
     }
-    const fields = memberRequestFields(request, correlationId, roster.memberId);
+    const fields = memberRequestFields(request, correlationId, membership.memberId);
     this.#peers.links.send(view.leaderMemberId, { ...fields, type: 'MemberRequest' });
     pending.unansweredCount++;
     return undefined;
@@ -393,7 +393,7 @@ export class MemberChanges {
   }
 
   #begin(request: MemberRequest, plan: ChangePlan): MemberAnswer {
-    const { notice, platform, roster, view } = this.#dependencies;
+    const { notice, platform, membership, view } = this.#dependencies;
     const key = JSON.stringify(request);
     const nowNs = platform.clock.nanoTime();
     const { firstNs, heardMs } = this.#noteAttempt(key, nowNs);
@@ -402,12 +402,12 @@ export class MemberChanges {
     }
     // A follower that was stopped just before the request still counts as in step.
     const idsInStep = view.followerIdsInStep.filter((id) => view.lastHeardMs(id) > heardMs);
-    if (planChange(roster.configuration, request, { leaderId: roster.memberId, idsInStep }).type === 'unsafe') {
+    if (planChange(membership.configuration, request, { leaderId: membership.memberId, idsInStep }).type === 'unsafe') {
       return { code: 'ASK_AGAIN', text: 'the leader waits to hear the other members' };
     }
     this.#attempts.delete(key);
     if (plan.type === 'change') {
-      notice(`member ${roster.memberId} ${plan.text}`);
+      notice(`member ${membership.memberId} ${plan.text}`);
       this.#maintenance.changeMembers(plan.configuration);
     } else {
       this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again
@@ -444,7 +444,7 @@ export class MemberChanges {
   }
 
   #keyObstacle({ action, target }: MemberRequest): string | undefined {
-    const member = action === 'promote' ? findMember(this.#dependencies.roster.configuration, target) : undefined;
+    const member = action === 'promote' ? findMember(this.#dependencies.membership.configuration, target) : undefined;
     return member !== undefined && this.#peers.inbox.replicas.has(member.id)
       ? `the standby has the key of a replica, which can't vote: memberId=${member.id}. Make that key a member in the peers files, and restart the standby`
       : undefined;
@@ -475,7 +475,7 @@ export class MemberChanges {
   }
 
   #response(correlationId: number | bigint, { code, text, states = [], ...answer }: MemberAnswer): ChangeMessage {
-    const { memberId } = this.#dependencies.roster;
+    const { memberId } = this.#dependencies.membership;
     const ids = { correlationId, memberId, targetId: answer.memberId ?? NULL_VALUE };
     return { type: 'MemberResponse', ...ids, code: ANSWER_CODES.indexOf(code), states, text };
   }

@@ -10,7 +10,7 @@ import { planRetention } from '../../consensus/plan-retention.ts';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
 import { describeRecording, makeDurable, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { DiskSurvey } from '../recovery/disk-survey.ts';
+import type { RecoveryProbe } from '../recovery/recovery-probe.ts';
 
 /** The options of `ConsensusModule.purge`. */
 export interface PurgeOptions {
@@ -48,22 +48,22 @@ const LISTED_MAX = 20;
 
 export function* purge(
   dependencies: LogDependencies,
-  survey: DiskSurvey,
+  recoveryProbe: RecoveryProbe,
   { snapshotCount, isDryRun, hasReferencePeer }: PurgeRequest,
 ): Task<PurgeResult> {
-  const { archive, config, memberFiles, recording, recordingLog, roster } = dependencies;
+  const { archive, config, memberFiles, recording, recordingLog, membership } = dependencies;
   const { recordingId } = recording;
   const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
-  const reports = yield* survey.ask(roster.others.map(({ id }) => id));
+  const reports = yield* recoveryProbe.ask(membership.others.map(({ id }) => id));
   // A member of the reference does not answer, and can't install a snapshot.
   const isMixed =
     hasReferencePeer ||
     memberFiles.record.incarnationId === NO_INCARNATION ||
     reports.some((each) => each.hasReferencePeer);
-  const silentIds = roster.voters.otherIds.filter(
+  const silentIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
   const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;

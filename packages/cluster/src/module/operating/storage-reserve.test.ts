@@ -4,14 +4,14 @@ import { StorageReserve } from './storage-reserve.ts';
 
 const nothing = (): void => undefined;
 
-/** The snapshots that a leader takes while a member says in every second survey that it lacks room. */
+/** The snapshots that a leader takes while a member says in every second recovery probe that it lacks room. */
 function snapshotCountFor(memberId: number): number {
   let count = 0;
   const dependencies = {
     config: { storageReserveLength: 0, retentionSnapshotCount: 2 },
     counters: { clusterDiskLevel: { label: '', set: nothing, updateLabel: nothing } },
     readiness: { clear: nothing },
-    roster: { memberId: 0 },
+    membership: { memberId: 0 },
   };
   const followerDisks = [{ memberId: 1, level: DISK_OK }];
   const view = { isAppending: true, commitPosition: 0, followerDisks, voters: { ids: [0, 1, 2], quorum: 2 } };

@@ -57,7 +57,7 @@ export class StorageReserve {
   readonly #dependencies: LogDependencies;
   readonly #parts: ReserveDependencies;
   readonly #label: string;
-  /** When each member has last said in a survey that it lacks room. */
+  /** When each member has last said in a recovery probe that it lacks room. */
   readonly #reportedNsById = new Map<number, number>();
   #usableLength = Number.POSITIVE_INFINITY;
   #loggedLevel: DiskLevel = DISK_OK;
@@ -107,9 +107,9 @@ export class StorageReserve {
 
   /** Only on a leader that appends. */
   decide(nowNs: number): void {
-    const { config, readiness, roster } = this.#dependencies;
+    const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;
-    const disks = [{ memberId: roster.memberId, level: this.ownLevel }, ...view.followerDisks];
+    const disks = [{ memberId: membership.memberId, level: this.ownLevel }, ...view.followerDisks];
     const isOwnUrgent = this.#usableLength < LEADER_FRACTION * config.storageReserveLength;
     const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
@@ -127,7 +127,7 @@ export class StorageReserve {
   }
 
   #measure(): void {
-    const { config, counters, onError, notice, roster } = this.#dependencies;
+    const { config, counters, onError, notice, membership } = this.#dependencies;
     const usableLength = usableLengthOf(this.#dependencies);
     const level = diskLevelOf(usableLength, config.storageReserveLength, this.ownLevel);
     const isNear = usableLength < WARNING_FACTOR * config.storageReserveLength;
@@ -135,17 +135,17 @@ export class StorageReserve {
       const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
       const details = `usableSpace=${usableLength} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
-      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${roster.memberId} ${details}`, { category }));
+      onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${membership.memberId} ${details}`, { category }));
       this.#wantsSnapshot = true;
     } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
-      notice(`member ${roster.memberId} has disk space again: usableSpace=${usableLength}`);
+      notice(`member ${membership.memberId} has disk space again: usableSpace=${usableLength}`);
     }
     this.#usableLength = usableLength;
     this.ownLevel = level;
     this.isNear = isNear;
     counters.diskLevel.set(level);
     if (this.#parts.view.role !== 'LEADER') {
-      this.#show(DISK_OK, level === DISK_OK ? [] : [roster.memberId]);
+      this.#show(DISK_OK, level === DISK_OK ? [] : [membership.memberId]);
     }
   }
 

@@ -76,13 +76,13 @@ export class ConfigurationExchange {
   readonly #owner: ConfigurationOwner;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks, state: ExchangeState, owner: ConfigurationOwner) {
-    const { roster } = dependencies;
+    const { membership } = dependencies;
     this.#dependencies = dependencies;
     this.#links = links;
     this.#state = state;
     this.#owner = owner;
-    this.close = roster.onChange(() => {
-      for (const { id } of roster.others) {
+    this.close = membership.onChange(() => {
+      for (const { id } of membership.others) {
         links.send(id, this.#message(false));
       }
     });
@@ -122,7 +122,7 @@ export class ConfigurationExchange {
   /** @param joinId the id of the join request that this message answers, if any. */
   sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
-    const isMember = this.#dependencies.roster.members.some(({ id }) => id === memberId);
+    const isMember = this.#dependencies.membership.members.some(({ id }) => id === memberId);
     if (isMember && nowNs >= (this.#state.sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
       this.#state.sentAtNs.set(memberId, nowNs);
       this.#links.send(memberId, { ...this.#message(false), joinId });
@@ -131,7 +131,7 @@ export class ConfigurationExchange {
 
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ConfigurationMessage, { hasIncarnation, identity }: Origin): void {
-    const { config, memberFiles, roster } = this.#dependencies;
+    const { config, memberFiles, membership } = this.#dependencies;
     const heard = configurationOf(message);
     // A restored member keeps the configuration that the operator's command has given it, until it has an incarnation
     // id.
@@ -141,7 +141,7 @@ export class ConfigurationExchange {
     // A replica learns the configuration, but can't change it. It may name any address as its own, so an answer to an
     // unknown address can be read only with the replica's key.
     if (identity.startsWith('replica:')) {
-      if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
+      if (!message.isAnswer && versionOf(heard).join() !== versionOf(membership.configuration).join()) {
         this.#answer(senderOf(message), identity);
       }
       return;
@@ -151,17 +151,17 @@ export class ConfigurationExchange {
     const sender = senderOf(message);
     if (
       memberFiles.record.incarnationId === undefined &&
-      memberLike(roster.configuration.members, sender) === undefined
+      memberLike(membership.configuration.members, sender) === undefined
     ) {
       return;
     }
     this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
     const committedTermId = this.#committedTermId();
     const isAt = (endpoints: string): boolean =>
-      memberWith({ id: roster.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
+      memberWith({ id: membership.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
     const isProven = hasIncarnation || (memberFiles.record.incarnationId ?? NO_INCARNATION) === NO_INCARNATION;
     const { action, configuration: next } = chooseConfiguration(
-      { memberId: roster.memberId, configuration: roster.configuration, committedTermId, isAt },
+      { memberId: membership.memberId, configuration: membership.configuration, committedTermId, isAt },
       { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isProven },
     );
     if (action === 'removed' || action === 'moved') {
@@ -176,16 +176,16 @@ export class ConfigurationExchange {
     } else if (action === 'adopt') {
       this.#owner.adopt(configuration);
     } else {
-      roster.store(configuration);
+      membership.store(configuration);
     }
-    if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
+    if (!message.isAnswer && versionOf(heard).join() !== versionOf(membership.configuration).join()) {
       this.#answer(sender);
     }
   }
 
   /** The answer goes to the address that the sender names, because a removed or moved member must get it too. */
   #answer(sender: ClusterMember, owner?: Origin['identity']): void {
-    const { configuration } = this.#dependencies.roster;
+    const { configuration } = this.#dependencies.membership;
     const senderId = sender.id;
     if (memberLike(configuration.members, sender)?.id === senderId) {
       this.#links.send(senderId, this.#message(true));
@@ -196,15 +196,15 @@ export class ConfigurationExchange {
 
   /** If all members have moved at once, only their settings say where the others are. */
   #callNamedMembers(nowNs: number): void {
-    const { config, onError, roster } = this.#dependencies;
-    const { members } = roster.configuration;
-    if (members.some(({ id, moveCount }) => id === roster.memberId && moveCount > 0)) {
+    const { config, onError, membership } = this.#dependencies;
+    const { members } = membership.configuration;
+    if (members.some(({ id, moveCount }) => id === membership.memberId && moveCount > 0)) {
       for (const named of config.members.filter((each) => memberLike(members, each) === undefined)) {
         this.#links.sendToStranger(named.consensusEndpoint, this.#message(false));
       }
       if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
-        const problem = `this member has moved, and reaches no other: addresses=${roster.others.map(addressOf).join(' ')}`;
+        const problem = `this member has moved, and reaches no other: addresses=${membership.others.map(addressOf).join(' ')}`;
         onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.NAME_PEERS}`, { category: 'WARN' }));
       }
     }
@@ -220,8 +220,8 @@ export class ConfigurationExchange {
   /** Schedules the end of this member. @param configuration omits this member, or lists it at another address. */
   #end(configuration: MemberConfiguration): void {
     const { members } = configuration;
-    const { config, memberFiles, platform, roster } = this.#dependencies;
-    const { memberId } = roster;
+    const { config, memberFiles, platform, membership } = this.#dependencies;
+    const { memberId } = membership;
     const own = members.find(({ id }) => id === memberId);
     const address = own && addressOf(memberWith(own));
     let cause: string | Refusal;
@@ -246,7 +246,7 @@ export class ConfigurationExchange {
   }
 
   #message(isAnswer: boolean): ConfigurationMessage {
-    const fields = configurationMessage(this.#dependencies.roster, this.#owner.isCommitted(), isAnswer);
+    const fields = configurationMessage(this.#dependencies.membership, this.#owner.isCommitted(), isAnswer);
     return { ...fields, type: 'MemberConfiguration' };
   }
 }

@@ -7,7 +7,7 @@ import type { ClusterMember } from '../../config/cluster-members.ts';
 import { initialMembersOf } from '../../consensus/addresses.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
-import { Roster } from '../base/roster.ts';
+import { CurrentMembership } from '../base/current-membership.ts';
 import { MemberInbox } from './member-inbox.ts';
 import { ClusterTrailer, type TrailerSettings } from './peer-gate.ts';
 
@@ -64,7 +64,10 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
       config: OWN,
       policy: POLICY,
       memberFiles: { record: {} },
-      roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: initialMembersOf(members) }),
+      membership: new CurrentMembership(
+        { change: () => undefined },
+        { memberId: 0, configuration: initialMembersOf(members) },
+      ),
       onError: ({ message }) => errors.push(message),
     },
     new PeerQuotas('CONSENSUS_ASSEMBLY', { increment: () => undefined }),

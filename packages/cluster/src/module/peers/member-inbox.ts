@@ -24,7 +24,7 @@ import type {
   ReadMessage,
   ReadPosition,
   ReadPositionRequest,
-  SurveyMessage,
+  RecoveryProbeMessage,
 } from '../../consensus/messages.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
@@ -52,7 +52,7 @@ interface OwnedMessages {
   readonly rules: MemberMessage;
   readonly reads: ReadMessage | ReadPositionRequest;
   readonly readers: ReadPosition;
-  readonly survey: SurveyMessage;
+  readonly recoveryProbe: RecoveryProbeMessage;
   readonly digests: DigestMessage;
   readonly configurations: ConfigurationMessage;
   readonly changes: ChangeMessage;
@@ -117,8 +117,8 @@ function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, He
     ReadHeartbeatAck: (m, header) => deliver(header, 'reads', decode('ReadHeartbeatAck', m), m.memberId),
     ReadPositionRequest: (m, header) => deliver(header, 'reads', decode('ReadPositionRequest', m), m.memberId),
     ReadPosition: (m, header) => deliver(header, 'readers', decode('ReadPosition', m), m.memberId),
-    DiskQuery: (m, header) => deliver(header, 'survey', decode('DiskQuery', m), m.memberId),
-    DiskReport: (m, header) => deliver(header, 'survey', decodeDiskReport(m), m.memberId),
+    DiskQuery: (m, header) => deliver(header, 'recoveryProbe', decode('DiskQuery', m), m.memberId),
+    DiskReport: (m, header) => deliver(header, 'recoveryProbe', decodeDiskReport(m), m.memberId),
     ServiceDigest: (m, header) => deliver(header, 'digests', decode('ServiceDigest', m), m.memberId),
     NoServiceDigest: (m, header) => deliver(header, 'digests', decode('NoServiceDigest', m), m.memberId),
     MemberConfiguration: (m, header) => deliver(header, 'configurations', decode('MemberConfiguration', m)),

@@ -39,24 +39,24 @@ export class MemberLinks {
     this.#trailer = new ClusterTrailer(dependencies.config, dependencies.policy);
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#trailer.buffer);
-    const { roster } = dependencies;
+    const { membership } = dependencies;
     this.#open = (endpoint, owner) => new MemberLink(dependencies, endpoint, writer, owner);
     const update = (): void => {
-      this.#trailer.setConfiguration(roster.configuration);
+      this.#trailer.setConfiguration(membership.configuration);
       for (const [memberId, link] of this.#links) {
         if (
-          !roster.others.some(({ consensusEndpoint, id }) => id === memberId && consensusEndpoint === link.endpoint)
+          !membership.others.some(({ consensusEndpoint, id }) => id === memberId && consensusEndpoint === link.endpoint)
         ) {
           link.close();
           this.#links.delete(memberId);
         }
       }
-      for (const { consensusEndpoint, id } of roster.others.filter((member) => !this.#links.has(member.id))) {
+      for (const { consensusEndpoint, id } of membership.others.filter((member) => !this.#links.has(member.id))) {
         this.#links.set(id, this.#open(consensusEndpoint));
       }
     };
     update();
-    roster.onChange(update);
+    membership.onChange(update);
   }
 
   /** Opens the missing publications. Call it every few milliseconds. */

@@ -18,20 +18,20 @@ import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts'
 import { awaitsIncarnation, type StartRecord } from '../../consensus/plan-start.ts';
 import { REMEDIES } from '../../consensus/refusals.ts';
 import { formatDifference } from '../base/compatibility.ts';
-import type { Roster } from '../base/roster.ts';
+import type { CurrentMembership } from '../base/current-membership.ts';
 
 export interface GateDependencies {
   readonly config: TrailerSettings;
   readonly policy: MemberPolicy;
   readonly memberFiles: { readonly record: { readonly incarnationId?: number | undefined } };
-  readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
+  readonly membership: Pick<CurrentMembership, 'configuration' | 'onChange' | 'others'>;
   readonly onError: ErrorHandler;
 }
 
 /**
  * A member without an incarnation asks the others for theirs. One of another incarnation gets an answer, and no more.
  */
-const SURVEY_TEMPLATE_IDS: readonly number[] = [
+const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
   CLUSTER_SCHEMA.messages.DiskReport.templateId,
 ];
@@ -72,19 +72,19 @@ export class PeerGate {
   /** The peers with another policy that were reported. */
   readonly #differing = new WeakSet<Image>();
 
-  constructor({ config, memberFiles, onError, policy, roster }: GateDependencies) {
+  constructor({ config, memberFiles, onError, policy, membership }: GateDependencies) {
     this.#memberFiles = memberFiles;
     this.#config = config;
     this.#trailer = new ClusterTrailer(config, policy);
     this.#onError = onError;
     const update = (): void => {
-      this.#trailer.setConfiguration(roster.configuration);
+      this.#trailer.setConfiguration(membership.configuration);
       this.stranger = undefined;
-      this.#otherIds = new Set(roster.others.map(({ id }) => id));
-      this.#hasChangedMembers = roster.configuration.changeTermId !== NULL_VALUE;
+      this.#otherIds = new Set(membership.others.map(({ id }) => id));
+      this.#hasChangedMembers = membership.configuration.changeTermId !== NULL_VALUE;
     };
     update();
-    roster.onChange(update);
+    membership.onChange(update);
   }
 
   /** Call it before a message is decoded. */
@@ -166,7 +166,7 @@ export class PeerGate {
         new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
       );
     }
-    return SURVEY_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
+    return RECOVERY_PROBE_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
   }
 
   #difference(message: CheckedFields, senderId: number | undefined): string | undefined {

@@ -6,7 +6,8 @@ import { ReplicaGate } from './replica-gate.ts';
 const [VOTER, LEARNER, STANDBY] = [1, 2, 3];
 const members = ['voter', 'voter', 'learner', 'standby'].map((role, id) => ({ id, role }));
 const image = { identity: 'replica:backup', sourceIdentity: 'b:1' } as unknown as Image;
-const newGate = () => new ReplicaGate({ roster: { configuration: { members } } as never, onError: () => undefined });
+const newGate = () =>
+  new ReplicaGate({ membership: { configuration: { members } } as never, onError: () => undefined });
 const admitted = (senderId: number | undefined, hasTrailer = true) =>
   Object.keys(CLUSTER_SCHEMA.messages).filter((type) =>
     newGate().admits({ type }, senderId, hasTrailer, image, () => 0),

@@ -39,12 +39,12 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
 ]);
 
 export class ReplicaGate {
-  readonly #dependencies: Pick<GateDependencies, 'roster' | 'onError'>;
+  readonly #dependencies: Pick<GateDependencies, 'membership' | 'onError'>;
   /** The standbys whose last message came with the key of a replica. */
   readonly #replicaIds = new Set<number>();
   readonly #reported = new WeakSet<Image>();
 
-  constructor(dependencies: Pick<GateDependencies, 'roster' | 'onError'>) {
+  constructor(dependencies: Pick<GateDependencies, 'membership' | 'onError'>) {
     this.#dependencies = dependencies;
   }
 
@@ -76,7 +76,7 @@ export class ReplicaGate {
       // Without a trailer, the sender would count as a Java member, and that would block all changes of the members.
       return hasTrailer || type !== 'MemberConfiguration';
     }
-    const sender = this.#dependencies.roster.configuration.members.find(({ id }) => id === senderId);
+    const sender = this.#dependencies.membership.configuration.members.find(({ id }) => id === senderId);
     if (sender?.role !== 'standby' || !hasTrailer || !STANDBY_MESSAGES.has(type)) {
       this.#report(type, senderId, image);
       return false;

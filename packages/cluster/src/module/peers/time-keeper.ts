@@ -21,9 +21,9 @@ export class TimeKeeper {
     this.#dependencies = dependencies;
     this.#view = view;
     this.#hasReferencePeer = hasReferencePeer;
-    const { roster } = dependencies;
-    this.#clocks = new WallClocks(roster.memberId, roster.voters);
-    roster.onChange(() => this.#clocks.setVoters(roster.voters));
+    const { membership } = dependencies;
+    this.#clocks = new WallClocks(membership.memberId, membership.voters);
+    membership.onChange(() => this.#clocks.setVoters(membership.voters));
   }
 
   onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {

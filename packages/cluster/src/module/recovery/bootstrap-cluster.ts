@@ -43,7 +43,7 @@ export class ClusterBootstrap {
   }
 
   onDiskQuery({ memberId }: DiskQuery): void {
-    if (this.#dependencies.roster.voters.otherIds.includes(memberId)) {
+    if (this.#dependencies.membership.voters.otherIds.includes(memberId)) {
       this.#askedNsById.set(memberId, this.#polledNs);
     }
   }
@@ -56,11 +56,11 @@ export class ClusterBootstrap {
    * @returns the disk id for the answer to a `DiskQuery`: 0 to withhold it, and undefined to send no answer.
    */
   diskIdForAnswer(): number | undefined {
-    const { memberFiles, roster } = this.#dependencies;
+    const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
     // The only voter stays silent too, because a learner would conclude from its answer that there is nothing to copy.
     const isListening =
-      !this.hasListened && (record.incarnationId === undefined || roster.voters.otherIds.length === 0);
+      !this.hasListened && (record.incarnationId === undefined || membership.voters.otherIds.length === 0);
     if (isListening) {
       return awaitsIncarnation(record) ? 0 : undefined;
     }

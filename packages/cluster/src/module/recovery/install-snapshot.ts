@@ -90,7 +90,7 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
  * @returns undefined if the copy has failed, or does not fit on the disk.
  */
 function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation): Task<NewStart | undefined> {
-  const { archive, config, notice, onError, roster } = disk;
+  const { archive, config, notice, onError, membership } = disk;
   const { logPosition } = plan;
   const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
   if (!(yield* room.makeForSnapshots(logPosition))) {
@@ -105,7 +105,7 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
     try {
       snapshots = yield* copySnapshots(
         archive,
-        memberSource(config, archive, roster.get(memberId)),
+        memberSource(config, archive, membership.get(memberId)),
         set,
         disk.memberFiles,
       );

@@ -5,12 +5,12 @@
 
 import type { Task } from '@aeron/core/internal';
 import { type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
-import { incarnationText, NO_INCARNATION, type Survey } from '../../consensus/plan-rejoin.ts';
+import { incarnationText, NO_INCARNATION, type ProbeResult } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 
-const NO_SURVEY: Survey<DiskReport> = {
+const NO_PROBE_RESULT: ProbeResult<DiskReport> = {
   disks: [],
   waitedMs: 0,
   hasReferenceMember: false,
@@ -27,10 +27,10 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
   const { record } = dependencies.memberFiles;
   const { origin } = record;
   const isAwaited = awaitsIncarnation(record);
-  const nextSurvey = member.beginSurveys({ isBootstrapping: record.incarnationId === undefined }, undefined);
-  let decision = member.decide(NO_SURVEY, undefined);
+  const nextProbe = member.beginProbes({ isBootstrapping: record.incarnationId === undefined }, undefined);
+  let decision = member.decide(NO_PROBE_RESULT, undefined);
   while (decision === undefined) {
-    decision = member.decide(yield* nextSurvey(), undefined);
+    decision = member.decide(yield* nextProbe(), undefined);
   }
   const { action, initialDiskIds = [], incarnationId } = decision;
   const reason = 'it was restored after the others had begun their incarnation';

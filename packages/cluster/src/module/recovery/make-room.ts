@@ -74,12 +74,12 @@ export class RepairRoom {
   }
 
   #report(fits: boolean, neededLength: number): void {
-    const { counters, onError, readiness, roster } = this.#disk;
+    const { counters, onError, readiness, membership } = this.#disk;
     counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
     if (fits) {
       readiness.clear(SUBJECT);
     } else if (!this.#isWaiting) {
-      const problem = `the disk of member ${roster.memberId} has no room for the data of the cluster`;
+      const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
       const details = `neededLength=${neededLength} usableSpace=${usableLengthOf(this.#disk)}`;
       const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
       readiness.report(SUBJECT, problem);
@@ -102,7 +102,7 @@ export class RepairRoom {
 
   /** The snapshots become invalid first, so that no start after a crash loads one whose log or files are gone. */
   *#discardRecordings(): Task<void> {
-    const { archive, notice, recordingLog, roster } = this.#disk;
+    const { archive, notice, recordingLog, membership } = this.#disk;
     if (this.hasDiscarded || !this.spareRecordingIds?.length) {
       return;
     }
@@ -121,7 +121,7 @@ export class RepairRoom {
         yield* purgeSegments(archive, recordingId, segmentBasePosition(log, log.stopPosition));
       }
     }
-    notice(`member ${roster.memberId} has deleted its old log and snapshots, to make room for those of the others`);
+    notice(`member ${membership.memberId} has deleted its old log and snapshots, to make room for those of the others`);
   }
 
   #shortenLongestFile(): void {

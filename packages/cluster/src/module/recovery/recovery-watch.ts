@@ -25,9 +25,9 @@ import { ControlToggle } from '../base/control-toggle.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { DiskSurvey } from './disk-survey.ts';
 import { purgeRetired } from './install-snapshot.ts';
 import { joinIncarnation } from './join-incarnation.ts';
+import type { RecoveryProbe } from './recovery-probe.ts';
 import { otherArchives } from './repair-files.ts';
 import { canRepair, requestInstall } from './repair-member.ts';
 import { answerRewriteRequests } from './rewrite-files.ts';
@@ -52,25 +52,25 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
 }
 
 /** Tells our own services which messages they may use, the incarnation id, the voters, and who has their files. */
-export function greetServices({ archive, config, memberFiles, roster, serviceLink }: Greeter): void {
+export function greetServices({ archive, config, memberFiles, membership, serviceLink }: Greeter): void {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
   serviceLink.post('ModuleGreeting', {
-    memberId: roster.memberId,
+    memberId: membership.memberId,
     incarnationId,
-    voters: formatClusterMembers(roster.votingMembers),
+    voters: formatClusterMembers(membership.votingMembers),
     endpoints: formatEndpoints(config.member),
-    archives: JSON.stringify(otherArchives({ archive, config, roster }).slice(0, MAX_ARCHIVE_COUNT)),
+    archives: JSON.stringify(otherArchives({ archive, config, membership }).slice(0, MAX_ARCHIVE_COUNT)),
   });
 }
 
-type Greeter = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'roster' | 'serviceLink'>;
+type Greeter = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
 
 export class RecoveryWatch {
   /** The leader lacks entries that this member knows to be committed. No snapshot may replace them. */
   hasRefusedLeader = false;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
-  readonly #survey: DiskSurvey;
+  readonly #recoveryProbe: RecoveryProbe;
   readonly #isGreeted: boolean;
   readonly #tasks = new TaskQueue();
   #checkAtNs = 0;
@@ -84,10 +84,10 @@ export class RecoveryWatch {
   #seenRequest: object | undefined;
 
   /** @param isGreeted whether the services understand `greetServices`. */
-  constructor(dependencies: LogDependencies, view: ConsensusView, survey: DiskSurvey, isGreeted: boolean) {
+  constructor(dependencies: LogDependencies, view: ConsensusView, recoveryProbe: RecoveryProbe, isGreeted: boolean) {
     this.#dependencies = dependencies;
     this.#view = view;
-    this.#survey = survey;
+    this.#recoveryProbe = recoveryProbe;
     this.#isGreeted = isGreeted;
   }
 
@@ -165,7 +165,7 @@ export class RecoveryWatch {
     const logPosition = recording.position;
     const hasStalled = logPosition === this.#electionPosition;
     this.#electionPosition = logPosition;
-    const disks = hasStalled ? yield* this.#survey.ask() : [];
+    const disks = hasStalled ? yield* this.#recoveryProbe.ask() : [];
     const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
     const other = findOutOfReach(disks, end, this.#view);
     if (recording.position !== this.#electionPosition || this.hasRefusedLeader) {
@@ -198,16 +198,17 @@ export class RecoveryWatch {
       dependencies.counters.diskLevel.get() === DISK_EXHAUSTED &&
       canRepair(dependencies)
     ) {
-      const reason = `member ${dependencies.roster.memberId} has no disk space for the log that it lacks`;
+      const reason = `member ${dependencies.membership.memberId} has no disk space for the log that it lacks`;
       throw requestInstall(dependencies, { kind: 'OUTDATED', reason });
     }
   }
 
   /** A cluster gets its id when its last member of the reference has been replaced. */
   *#findIncarnation(): Task<void> {
-    const { memberFiles, roster } = this.#dependencies;
-    const survey = { disks: yield* this.#survey.ask(), hasReferenceMember: false };
-    const incarnationId = chooseIncarnation(memberFiles.record, roster.repairIds.length, survey) ?? NO_INCARNATION;
+    const { memberFiles, membership } = this.#dependencies;
+    const probeResult = { disks: yield* this.#recoveryProbe.ask(), hasReferenceMember: false };
+    const incarnationId =
+      chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
     joinIncarnation(this.#dependencies, incarnationId);
     if (incarnationId !== NO_INCARNATION && this.#isGreeted) {
       greetServices(this.#dependencies);
@@ -235,7 +236,7 @@ export class RecoveryWatch {
 
   /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
   *#repair(reason: string, isNeeded: boolean): Task<void> {
-    const { clusterClock, counters, onError, readiness, roster } = this.#dependencies;
+    const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
     const isNew = reason !== this.#lastReason;
     this.#lastReason = reason;
     if (isNew) {
@@ -245,14 +246,14 @@ export class RecoveryWatch {
       if (isNew) {
         yield* this.#transferLeadership();
       }
-      const { memberId, repairIds: ids } = roster;
+      const { memberId, repairIds: ids } = membership;
       const mayAsk =
         canRepair(this.#dependencies) && isTurnToLeave(ids.indexOf(memberId), ids.length, clusterClock.timeMs());
-      const disks = mayAsk ? yield* this.#survey.ask() : undefined;
-      if (disks !== undefined && canLeaveForRepair(roster.repairIds.length, disks)) {
+      const disks = mayAsk ? yield* this.#recoveryProbe.ask() : undefined;
+      if (disks !== undefined && canLeaveForRepair(membership.repairIds.length, disks)) {
         throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }
-    } else if (roster.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
+    } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
       // The services have the only intact copy of the state.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {

@@ -18,10 +18,10 @@ type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 export function otherArchives({
   archive,
   config,
-  roster,
-}: Pick<Disk, 'archive' | 'config' | 'roster'>): MemberArchive[] {
-  const { ids } = roster.voters;
-  return roster.others
+  membership,
+}: Pick<Disk, 'archive' | 'config' | 'membership'>): MemberArchive[] {
+  const { ids } = membership.voters;
+  return membership.others
     .toSorted((a, b) => Number(ids.includes(b.id)) - Number(ids.includes(a.id)))
     .map((member) => ({ ...memberSource(config, archive, member), memberId: member.id }));
 }

@@ -18,18 +18,18 @@ import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { consensusSettings } from '../log/consensus-settings.ts';
 import type { LogFormat } from '../log/log-channels.ts';
-import { ofIncarnation } from './disk-survey.ts';
 import type { InspectedDisk } from './inspect-disk.ts';
 import { installSnapshot } from './install-snapshot.ts';
 import { RepairRoom } from './make-room.ts';
+import { ofIncarnation } from './recovery-probe.ts';
 import { FileRepair } from './repair-files.ts';
 import type { Disk } from './start-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
-export function canRepair({ config, roster }: ModuleDependencies): boolean {
-  return config.rejoinEnabled && roster.voters.otherIds.length > 0;
+export function canRepair({ config, membership }: ModuleDependencies): boolean {
+  return config.rejoinEnabled && membership.voters.otherIds.length > 0;
 }
 
 /**
@@ -67,29 +67,29 @@ export function* repairMember(
   const files = new FileRepair(disk, intactFiles);
   const room = new RepairRoom(disk);
   const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
-  const nextSurvey = member.beginSurveys({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
+  const nextProbe = member.beginProbes({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);
   for (;;) {
     checkDirectory(disk, repairCause);
-    const survey = yield* nextSurvey();
+    const probeResult = yield* nextProbe();
     checkHasSource(disk, repairCause);
     // If all members wait for repairs, none offers snapshots. But their archives still serve the files of services.
     const isMissingOnlyFiles =
       lackingFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
     if (
       isMissingOnlyFiles &&
-      survey.waitedMs > 0 &&
-      survey.disks.length > 0 &&
-      (yield* files.complete(lackingFiles.lists, survey.disks[0]?.memberId))
+      probeResult.waitedMs > 0 &&
+      probeResult.disks.length > 0 &&
+      (yield* files.complete(lackingFiles.lists, probeResult.disks[0]?.memberId))
     ) {
       return true;
     }
     const settings = consensusSettings(disk, ANY_FORMAT, () => 0);
-    const { incarnationId } = member.decide(survey, repairCause.kind) ?? {};
-    const disks = ofIncarnation(survey.disks, incarnationId);
+    const { incarnationId } = member.decide(probeResult, repairCause.kind) ?? {};
+    const disks = ofIncarnation(probeResult.disks, incarnationId);
     // A member that still bootstraps the cluster has data, but does not offer it yet. So the repair waits for it.
     if (incarnationId !== undefined && !disks.some(({ isBootstrapping }) => isBootstrapping)) {
-      const plan = planRejoin(settings, { ...survey, disks }, own);
-      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...survey, disks }, own, plan);
+      const plan = planRejoin(settings, { ...probeResult, disks }, own);
+      const mayDiscard = plan !== undefined && mayDiscardEarly(settings, { ...probeResult, disks }, own, plan);
       if (
         plan &&
         (yield* installSnapshot(disk, { repairCause, plan, disks, incarnationId, files, room, mayDiscard }))
@@ -97,8 +97,9 @@ export function* repairMember(
         return true;
       }
     }
-    // The member gives up only after an election timeout, because its streams may not be connected in the first survey.
-    if (repairCause.kind === 'OUTDATED' && !room.hasDiscarded && survey.waitedMs >= settings.electionTimeoutMs) {
+    // The member gives up only after an election timeout, because its streams may not be connected in the first
+    // recovery probe.
+    if (repairCause.kind === 'OUTDATED' && !room.hasDiscarded && probeResult.waitedMs >= settings.electionTimeoutMs) {
       return false;
     }
   }
@@ -115,10 +116,14 @@ function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void
 
 /** Refuses to start the only voter without its data, if the cluster has had other members. Nobody can repair it. */
 export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
-  const { roster } = dependencies;
+  const { membership } = dependencies;
   const { kind } = cause;
-  if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
-    throw noSourceError(dependencies, cause, ` voterIds=${roster.voters.ids}`);
+  if (
+    membership.voters.otherIds.length === 0 &&
+    membership.configuration.changeTermId !== NULL_VALUE &&
+    kind !== 'OUTDATED'
+  ) {
+    throw noSourceError(dependencies, cause, ` voterIds=${membership.voters.ids}`);
   }
 }
 

@@ -6,7 +6,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ExchangeState } from '../peers/configuration-exchange.ts';
 import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
-import type { DiskSurvey } from './disk-survey.ts';
+import type { RecoveryProbe } from './recovery-probe.ts';
 
 /** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
 export const REPAIR_SUBJECT = 'repair';
@@ -17,6 +17,6 @@ export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 export interface Peers {
   readonly inbox: MemberInbox;
   readonly links: MemberLinks;
-  readonly survey: DiskSurvey;
+  readonly recoveryProbe: RecoveryProbe;
   readonly exchangeState: ExchangeState;
 }

@@ -49,10 +49,10 @@ import { HangWatch, ServiceProgress, ServiceWatch } from '../log/service-watch.t
 import { ExchangeState } from '../peers/configuration-exchange.ts';
 import { MemberInbox } from '../peers/member-inbox.ts';
 import { MemberLinks } from '../peers/member-links.ts';
-import { DiskSurvey } from './disk-survey.ts';
 import { type InspectedDisk, inspectDisk, originOf } from './inspect-disk.ts';
 import { createLog } from './install-snapshot.ts';
 import { findIncarnation } from './join-incarnation.ts';
+import { RecoveryProbe } from './recovery-probe.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { FileRepair } from './repair-files.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
@@ -94,7 +94,7 @@ export function* startMember(
   { consensusSubscription, state, serviceAcks, serviceLink }: StartDependencies,
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
-  const { aeron, config, counters, memberFiles, platform, recordingLog, roster } = dependencies;
+  const { aeron, config, counters, memberFiles, platform, recordingLog, membership } = dependencies;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const syncLevel = yield* polling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
@@ -113,7 +113,7 @@ export function* startMember(
   const peers = {
     inbox: new MemberInbox(consensusSubscription, disk, assembly),
     links,
-    survey: new DiskSurvey(disk, links),
+    recoveryProbe: new RecoveryProbe(disk, links),
     exchangeState: new ExchangeState(platform.clock.nanoTime()),
   };
   const member = new StartingMember(disk, peers);
@@ -129,7 +129,7 @@ export function* startMember(
   const { snapshots } = plan;
   const recovered = {
     ...plan.recovered,
-    configuration: roster.configuration,
+    configuration: membership.configuration,
     quorumPosition: memberFiles.record.commitPosition,
     hasAwaitedMembers: member.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
@@ -161,7 +161,7 @@ export function* startMember(
     if (isGreeted) {
       const greet = (): void => greetServices({ ...disk, serviceLink });
       greet();
-      roster.onChange(greet);
+      membership.onChange(greet);
     }
     const timeoutNs = config.serviceStallTimeoutNs;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
@@ -181,7 +181,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     const verdict = judgeDisk(info);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
-      if (disk.roster.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
+      if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
         yield* polling(member, member.listen()); // it may learn of other voters, which can repair it
       }
       checkHasSource(disk, repairCause);
@@ -263,11 +263,11 @@ function* findFileDamage(
  * its snapshots and its log, and so forgets nothing that it has acknowledged.
  */
 function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<InspectedDisk> {
-  const { archive, memberFiles, onError, readiness, roster } = disk;
+  const { archive, memberFiles, onError, readiness, membership } = disk;
   const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
   const info = yield* inspect();
   const { intactFiles, lackingFiles } = info;
-  if (lackingFiles === undefined || memberFiles.record.repairCause !== undefined || roster.others.length === 0) {
+  if (lackingFiles === undefined || memberFiles.record.repairCause !== undefined || membership.others.length === 0) {
     return info;
   }
   onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));

@@ -10,7 +10,7 @@ import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { DISK_OK } from '../../consensus/disk-levels.ts';
 import { type DiskQuery, type DiskReport, NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
-import { NO_INCARNATION, type Survey } from '../../consensus/plan-rejoin.ts';
+import { NO_INCARNATION, type ProbeResult } from '../../consensus/plan-rejoin.ts';
 import {
   awaitsIncarnation,
   planStart,
@@ -34,10 +34,10 @@ type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 type OwnReport = Partial<Pick<DiskReport, 'isBootstrapping' | 'hasLostData'>>;
 
 /** Returns a task that asks the other voters what is on their disks. */
-type NextSurvey = () => Task<Survey<DiskReport>>;
+type NextProbe = () => Task<ProbeResult<DiskReport>>;
 
 export class StartingMember {
-  /** Whether a voter has left the last survey unanswered. */
+  /** Whether a voter has left the last recovery probe unanswered. */
   hasAwaitedMembers = false;
   readonly #disk: Disk;
   readonly #peers: Peers;
@@ -51,13 +51,13 @@ export class StartingMember {
   #row: StartRow | undefined;
 
   constructor(disk: Disk, peers: Peers) {
-    const { roster } = disk;
+    const { membership } = disk;
     this.#disk = disk;
     this.#peers = peers;
     this.#configurations = new ConfigurationExchange(disk, peers.links, peers.exchangeState, {
-      adopt: (configuration) => roster.store(configuration),
+      adopt: (configuration) => membership.store(configuration),
       isCommitted: () => false,
-      lostIds: () => roster.others.map(({ id }) => id),
+      lostIds: () => membership.others.map(({ id }) => id),
     });
     this.#bootstrap = new ClusterBootstrap(disk);
     this.#waitReporter = new WaitReporter(disk);
@@ -90,20 +90,21 @@ export class StartingMember {
   }
 
   /**
-   * Begins a series of surveys, at most one in each election timeout. If it lasts long, the operator is told why.
+   * Begins a series of recovery probes, at most one in each election timeout. If it lasts long, the operator is told
+   * why.
    *
-   * @param ownReport goes into this member's answers to the surveys of the others from now on.
+   * @param ownReport goes into this member's answers to the recovery probes of the others from now on.
    */
-  beginSurveys(ownReport: OwnReport, repairCause: RepairCause | undefined): NextSurvey {
-    const { config, counters, memberFiles, platform, roster } = this.#disk;
-    const { inbox, survey } = this.#peers;
+  beginProbes(ownReport: OwnReport, repairCause: RepairCause | undefined): NextProbe {
+    const { config, counters, memberFiles, platform, membership } = this.#disk;
+    const { inbox, recoveryProbe } = this.#peers;
     this.#ownReport = ownReport;
     const startNs = platform.clock.nanoTime();
     let askedNs = Number.NEGATIVE_INFINITY;
     let disks: readonly DiskReport[] = [];
     return function* (this: StartingMember) {
       // A restored member withholds its disk id while it listens. It may decide only on answers from after that time.
-      if (awaitsIncarnation(memberFiles.record) || roster.voters.otherIds.length === 0) {
+      if (awaitsIncarnation(memberFiles.record) || membership.voters.otherIds.length === 0) {
         yield* this.listen();
       }
       // If the member waits for disk space, `RepairRoom` has reported that already.
@@ -113,14 +114,14 @@ export class StartingMember {
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
-      disks = yield* survey.ask();
+      disks = yield* recoveryProbe.ask();
       if (
         memberFiles.record.incarnationId === undefined &&
         disks.every(({ incarnationId }) => incarnationId === NO_INCARNATION)
       ) {
         yield* this.listen();
       }
-      this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
+      this.hasAwaitedMembers = disks.length < membership.voters.otherIds.length;
       const hasReferenceMember = inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
       const waitedMs = (askedNs - startNs) / NS_PER_MS;
       return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
@@ -131,17 +132,17 @@ export class StartingMember {
    * @param missing what is missing on the disk; undefined if the member keeps its disk.
    * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
    */
-  decide(survey: Survey<DiskReport>, missing: StartInfo['lack']): Decision | undefined {
-    const { config, memberFiles, roster } = this.#disk;
+  decide(probeResult: ProbeResult<DiskReport>, missing: StartInfo['lack']): Decision | undefined {
+    const { config, memberFiles, membership } = this.#disk;
     const plan = planStart({
       ...memberFiles.record,
-      ...survey,
+      ...probeResult,
       ...this.#bootstrap.info(),
-      memberId: roster.memberId,
-      configuration: roster.configuration,
+      memberId: membership.memberId,
+      configuration: membership.configuration,
       lack: missing,
       isRejoinEnabled: config.rejoinEnabled,
-      hasWaited: survey.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
+      hasWaited: probeResult.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
     });
     this.#row = plan.row;
     if (plan.action === 'refuse') {
@@ -157,13 +158,13 @@ export class StartingMember {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
           this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
         }
-        this.#peers.survey.onMessage(message);
+        this.#peers.recoveryProbe.onMessage(message);
       },
-      survey: (message) => {
+      recoveryProbe: (message) => {
         if (message.type === 'DiskQuery') {
           this.#answer(message);
         } else {
-          this.#peers.survey.onMessage(message);
+          this.#peers.recoveryProbe.onMessage(message);
         }
       },
     },
@@ -176,7 +177,7 @@ export class StartingMember {
     const diskId = this.#bootstrap.diskIdForAnswer();
     if (diskId !== undefined) {
       const hasLostData = this.#ownReport.hasLostData === true || this.#disk.memberFiles.record.isRejoining;
-      this.#peers.survey.answer(query, { ...this.#ownReport, diskId, hasLostData });
+      this.#peers.recoveryProbe.answer(query, { ...this.#ownReport, diskId, hasLostData });
     }
   }
 

@@ -22,12 +22,12 @@ export class WaitReporter {
   /**
    * Reports the reason for the wait, unless it is the same as last time.
    *
-   * @param disks the answers to the last survey.
+   * @param disks the answers to the last recovery probe.
    * @param row the row of `planStart` that made the last decision.
    */
   report(repairCause: RepairCause | undefined, disks: readonly DiskReport[], row: StartRow | undefined): void {
-    const { config, memberFiles, notice, onError, readiness, roster } = this.#dependencies;
-    const silentIds = roster.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
+    const { config, memberFiles, notice, onError, readiness, membership } = this.#dependencies;
+    const silentIds = membership.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
     const ids = new Set(disks.map(({ incarnationId }) => incarnationId).filter((id) => id !== NO_INCARNATION));
     const text =
       ids.size > 1
@@ -44,13 +44,13 @@ export class WaitReporter {
     this.#lastState = state;
     if (row === 'MAJORITY_LOST') {
       const lostIds = [
-        roster.memberId,
+        membership.memberId,
         ...disks.flatMap((disk) => (disk.incarnationId === NO_INCARNATION || disk.hasLostData ? disk.memberId : [])),
       ];
       const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
       onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
     } else if (awaitsIncarnation(memberFiles.record)) {
-      const details = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
+      const details = `voterIds=${membership.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
       const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${details}`;
       onError(
         new AeronError('CLUSTER', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`, { category: 'WARN' }),

@@ -160,14 +160,14 @@ export class BackupRequests {
   }
 
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
-    const { config, counters, memberFiles, recordingLog, roster, view } = this.#dependencies;
+    const { config, counters, memberFiles, recordingLog, membership, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
       // Until the next term has begun, a change of the members may be undone.
-      roster.configuration.changeTermId < term.leadershipTermId &&
+      membership.configuration.changeTermId < term.leadershipTermId &&
       // The response has no roles. A backup of the reference skips this message.
-      stream.send('MemberConfiguration', configurationMessage(roster, view.isConfigurationCommitted, true)) &&
+      stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,
         incarnationId: memberFiles.record.incarnationId ?? NO_INCARNATION,
@@ -185,7 +185,7 @@ export class BackupRequests {
         leaderMemberId: view.leaderMemberId,
         memberId: config.clusterMemberId,
         snapshots: snapshotsForQuery(recordingLog.entries, config.serviceCount, logPosition),
-        clusterMembers: formatClusterMembers(roster.members),
+        clusterMembers: formatClusterMembers(membership.members),
       })
     );
   }

@@ -123,7 +123,7 @@ export class Queries {
       return isSent;
     }
     const { request, logPosition } = query;
-    const { memberId } = this.#dependencies.roster;
+    const { memberId } = this.#dependencies.membership;
     this.#links.links.send(request.memberId, { ...request, type: 'ReadPosition', memberId, logPosition });
     return true;
   };

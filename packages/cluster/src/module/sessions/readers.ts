@@ -154,9 +154,9 @@ export class Readers {
   }
 
   get #mayServe(): boolean {
-    const { roster } = this.#dependencies;
+    const { membership } = this.#dependencies;
     return (
-      roster.configuration.members.some(({ id, role }) => id === roster.memberId && role === 'standby') &&
+      membership.configuration.members.some(({ id, role }) => id === membership.memberId && role === 'standby') &&
       this.#links.serviceLink.acceptsReaders
     );
   }
@@ -178,20 +178,20 @@ export class Readers {
 
   /** Asks for the leader's read position. It does so even without readers, so that the first one finds fresh state. */
   #askLeader(nowNs: number): void {
-    const { config, platform, roster, view } = this.#dependencies;
+    const { config, platform, membership, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;
     if (this.isServing && nowNs >= this.#askAtNs && leaderMemberId >= 0) {
       const round = ++this.#round;
       this.#askAtNs = nowNs + config.leaderHeartbeatIntervalNs;
       // The age must include pauses of this process. `nowNs` leaves them out, so `elapsedNs` is used.
       this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
-      const { memberId } = roster;
+      const { memberId } = membership;
       this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });
     }
   }
 
   #hostDependencies(): HostDependencies {
-    const { roster, view } = this.#dependencies;
+    const { membership, view } = this.#dependencies;
     const { serviceLink } = this.#links;
     const mayOpen = (): boolean => this.#firstPosition <= view.commitPosition;
     return {
@@ -200,7 +200,7 @@ export class Readers {
       state: { sessions: this.#sessions },
       view: {
         role: 'LEADER',
-        leaderMemberId: roster.memberId,
+        leaderMemberId: membership.memberId,
         commitPosition: 0,
         get leadershipTermId() {
           return view.leadershipTermId;

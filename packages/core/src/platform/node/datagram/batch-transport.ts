@@ -36,7 +36,7 @@ export interface BatchTransportOptions {
 export class BatchTransport implements Datagrams {
   readonly name: BatchTransportKind;
   readonly readiness: Readiness;
-  readonly survey: () => void;
+  readonly scan: () => void;
   readonly #dependencies: BatchDependencies;
 
   /** @throws AeronError CONFIGURATION if the system calls or the offload can't be used. */
@@ -47,7 +47,7 @@ export class BatchTransport implements Datagrams {
     }
     const dependencies = createDependencies(native);
     this.readiness = dependencies.readiness;
-    this.survey = dependencies.readiness.survey;
+    this.scan = dependencies.readiness.scan;
     try {
       this.name = kind;
       this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;

@@ -24,25 +24,25 @@ const TIMEOUT_LENGTH = 16;
 const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA + 8;
 /** If more sockets are ready, the kernel reports them in turns. */
-const EVENTS_PER_SURVEY = 1024;
-/** Up to this number of sockets, reading each of them costs no more than a survey. */
+const EVENTS_PER_SCAN = 1024;
+/** Up to this number of sockets, reading each of them costs no more than a scan. */
 const FEW_SOCKETS = 3;
 const SLOW_YIELD_MS = 1.5;
 const YIELD_PAUSE_MS = 200;
-/** Keeps the number of a survey a small integer for V8. */
-const SURVEY_MASK = 0x3fffffff;
+/** Keeps the number of a scan a small integer for V8. */
+const SCAN_MASK = 0x3fffffff;
 
 const { floor } = Math;
 
-/** The last survey that a socket has used, and the last one that found a datagram at it. */
+/** The last scan that a socket has used, and the last one that found a datagram at it. */
 export interface Watch {
-  usedSurvey: number;
-  readySurvey: number;
+  usedScan: number;
+  readyScan: number;
   readonly onReadable: (() => void) | undefined;
 }
 
 export class Readiness {
-  /** Set by a wait that has found no datagram. It saves the next survey. */
+  /** Set by a wait that has found no datagram. It saves the next scan. */
   isQuiet = false;
   readonly #native: NativeSockets;
   readonly #block: NativeBlock;
@@ -51,18 +51,18 @@ export class Readiness {
   /** By descriptor. */
   readonly #watches = new Map<number, Watch>();
   #epoll: number;
-  #survey = 0;
-  #isSurveyOld = true;
+  #scan = 0;
+  #isScanOld = true;
   #hasWaited = false;
-  /** Whether the thread calls `survey`, and so polls only what is readable. */
-  #isSurveyed = false;
+  /** Whether the thread calls `scan`, and so polls only what is readable. */
+  #isScanned = false;
   #nextYieldMs = 0;
 
   constructor(native: NativeSockets) {
     this.#native = native;
     this.#block = new NativeBlock(native, BLOCK_LENGTH);
     this.#timeout = this.#block.bytes.subarray(TIMEOUT, TIMEOUT + TIMEOUT_LENGTH);
-    this.#events = new NativeBlock(native, EVENTS_PER_SURVEY * EVENT_LENGTH);
+    this.#events = new NativeBlock(native, EVENTS_PER_SCAN * EVENT_LENGTH);
     this.#epoll = -1;
   }
 
@@ -76,7 +76,7 @@ export class Readiness {
     if (this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT) < 0) {
       throw systemCallError('epoll_ctl', this.#native.errno(), `descriptor=${descriptor}`);
     }
-    const watch = { usedSurvey: this.#survey, readySurvey: -1, onReadable };
+    const watch = { usedScan: this.#scan, readyScan: -1, onReadable };
     this.#watches.set(descriptor, watch);
     return watch;
   }
@@ -87,35 +87,35 @@ export class Readiness {
   }
 
   /**
-   * Whether reading the socket can be skipped. One system call surveys all sockets, and each may use the result once.
+   * Whether reading the socket can be skipped. One system call scans all sockets, and each may use the result once.
    * So it can be one duty cycle old. That is safe only in a thread that sleeps in `wait`, because a datagram that was
    * missed ends the sleep at once.
    */
   isEmpty(watch: Watch): boolean {
-    if (this.#isSurveyed || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
+    if (this.#isScanned || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
       return false;
     }
-    if (this.#isSurveyOld || watch.usedSurvey === this.#survey) {
-      this.#takeSurvey();
+    if (this.#isScanOld || watch.usedScan === this.#scan) {
+      this.#takeScan();
     }
-    watch.usedSurvey = this.#survey;
-    return watch.readySurvey !== this.#survey;
+    watch.usedScan = this.#scan;
+    return watch.readyScan !== this.#scan;
   }
 
   /** Tells each socket that has a datagram. */
-  readonly survey = (): void => {
-    this.#isSurveyed = true;
+  readonly scan = (): void => {
+    this.#isScanned = true;
     if (this.isQuiet) {
       this.isQuiet = false;
     } else if (this.#epoll >= 0) {
-      this.#takeSurvey();
+      this.#takeScan();
     }
   };
 
   /** Call it before each sleep. @returns a descriptor that is readable while a socket is; -1 without sockets. */
   prepareWait(): number {
     this.#hasWaited = true;
-    this.#isSurveyOld = true;
+    this.#isScanOld = true;
     return this.#epoll;
   }
 
@@ -155,14 +155,14 @@ export class Readiness {
     }
   }
 
-  #takeSurvey(): void {
-    this.#survey = (this.#survey + 1) & SURVEY_MASK;
-    this.#isSurveyOld = false;
-    const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SURVEY, 0);
+  #takeScan(): void {
+    this.#scan = (this.#scan + 1) & SCAN_MASK;
+    this.#isScanOld = false;
+    const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SCAN, 0);
     for (let i = 0; i < count; i++) {
       const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA, true));
       if (watch !== undefined) {
-        watch.readySurvey = this.#survey;
+        watch.readyScan = this.#scan;
         watch.onReadable?.();
       }
     }

@@ -44,14 +44,14 @@ export function ofIncarnation(disks: readonly DiskReport[], incarnationId = NO_I
   );
 }
 
-export class DiskSurvey {
+export class RecoveryProbe {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
   /**
-   * For each survey that runs, the members that it asks and their answers. No other member may answer in their place.
+   * For each probe that runs, the members that it asks and their answers. No other member may answer in their place.
    */
-  readonly #surveys = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
-  /** The latest surveys that have ended without all answers, and how long they have waited. */
+  readonly #probes = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
+  /** The latest probes that have ended without all answers, and how long they have waited. */
   #expired: { correlationId: number; reports: ReadonlyMap<number, DiskReport>; waitNs: number }[] = [];
   #waitNs: number;
 
@@ -67,21 +67,21 @@ export class DiskSurvey {
    * longer.
    */
   *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
-    const { roster } = this.#dependencies;
+    const { membership } = this.#dependencies;
     for (;;) {
       // The answers are counted against the voters, so they are void when those change.
-      const { changeTermId } = roster.configuration;
-      const reports = yield* this.#askOnce(memberIds ?? roster.voters.otherIds);
-      if (roster.configuration.changeTermId === changeTermId) {
+      const { changeTermId } = membership.configuration;
+      const reports = yield* this.#askOnce(memberIds ?? membership.voters.otherIds);
+      if (membership.configuration.changeTermId === changeTermId) {
         return reports;
       }
     }
   }
 
   *#askOnce(others: readonly number[]): Task<readonly DiskReport[]> {
-    const { config, memberFiles, platform, roster } = this.#dependencies;
+    const { config, memberFiles, platform, membership } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
-    const { changeTermId } = roster.configuration;
+    const { changeTermId } = membership.configuration;
     // Random, because an answer to an earlier process of this member must not count.
     const correlationId = platform.host.randomInt32() >>> 0;
     const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
@@ -89,12 +89,12 @@ export class DiskSurvey {
     let sendAtNs = platform.clock.nanoTime();
     const waitNs = this.#waitNs;
     const deadlineNs = sendAtNs + waitNs;
-    this.#surveys.set(correlationId, { askedIds: others, reports });
+    this.#probes.set(correlationId, { askedIds: others, reports });
     try {
       while (
         reports.size < others.length &&
         platform.clock.nanoTime() < deadlineNs &&
-        roster.configuration.changeTermId === changeTermId
+        membership.configuration.changeTermId === changeTermId
       ) {
         if (platform.clock.nanoTime() >= sendAtNs) {
           sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
@@ -105,7 +105,7 @@ export class DiskSurvey {
         yield 'ASK_MEMBERS';
       }
     } finally {
-      this.#surveys.delete(correlationId);
+      this.#probes.delete(correlationId);
     }
     if (reports.size < others.length) {
       this.#expired = [...this.#expired.slice(1 - LONGEST_WAIT), { correlationId, reports, waitNs }];
@@ -124,16 +124,16 @@ export class DiskSurvey {
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
       // A reference member reports nothing more.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
-      for (const correlationId of this.#surveys.keys()) {
+      for (const correlationId of this.#probes.keys()) {
         this.#take({ ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
       }
     }
   }
 
   #take(report: DiskReport): void {
-    const survey = this.#surveys.get(report.correlationId);
-    if (survey?.askedIds.includes(report.memberId)) {
-      survey.reports.set(report.memberId, report);
+    const probe = this.#probes.get(report.correlationId);
+    if (probe?.askedIds.includes(report.memberId)) {
+      probe.reports.set(report.memberId, report);
     }
   }
 

@@ -6,7 +6,7 @@ import { type MemberConfiguration, type StoredMembership, withMovesOf } from '..
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
-export class Roster {
+export class CurrentMembership {
   readonly memberId: number;
   configuration: MemberConfiguration;
   voters: Voters;

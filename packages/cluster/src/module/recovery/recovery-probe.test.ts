@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DISK_OK } from '../../consensus/disk-levels.ts';
-import { DiskSurvey } from './disk-survey.ts';
+import { RecoveryProbe } from './recovery-probe.ts';
 
-it('a standby, which may have only the key of a replica, cannot answer a survey in place of a voter', () => {
+it('a standby, which may have only the key of a replica, cannot answer a recovery probe in place of a voter', () => {
   const dependencies = {
     config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
     counters: { diskLevel: { get: () => DISK_OK } },
     memberFiles: { record: {} },
     platform: { host: { randomInt32: () => 7 }, clock: { nanoTime: () => 0 } },
-    roster: { configuration: { changeTermId: 0 }, voters: { otherIds: [1, 2] } },
+    membership: { configuration: { changeTermId: 0 }, voters: { otherIds: [1, 2] } },
   };
-  const survey = new DiskSurvey(dependencies as never, { send: () => undefined } as never);
+  const recoveryProbe = new RecoveryProbe(dependencies as never, { send: () => undefined } as never);
   // The message of a reference member needs no correlation id.
   const canvass = (followerMemberId: number): void =>
-    survey.onMessage({
+    recoveryProbe.onMessage({
       type: 'CanvassPosition',
       followerMemberId,
       leadershipTermId: 0,
@@ -21,7 +21,7 @@ it('a standby, which may have only the key of a replica, cannot answer a survey 
       logPosition: 0,
       protocolVersion: 0,
     });
-  const task = survey.ask();
+  const task = recoveryProbe.ask();
   task.next();
   canvass(3);
   canvass(1);
