@@ -11,9 +11,9 @@ export function wrapDocstrings(code: string): string {
         return line;
       }
       const prefix = `${indent} * `;
-      const pieces =
+      const chunks =
         (whole ?? part)?.match(new RegExp(`\\S.{0,${MAX_COLUMNS - prefix.length - 1}}(?= |$)|\\S+`, 'g')) ?? [];
-      const body = pieces.map((piece) => prefix + piece).join('\n');
+      const body = chunks.map((chunk) => prefix + chunk).join('\n');
       return whole === undefined ? body : `${indent}/**\n${body}\n${indent} */`;
     },
   );

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Small pieces that all tabs use. */
+/** Small components that all tabs use. */
 import { bytesText, channelParameter } from '@aeron/driver/findings';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';

@@ -16,8 +16,8 @@ const by = (path: string, title: string): OtherTest => ({ path, title });
 const FILE_DAMAGE = 'tests/sim/cluster-nodes/service-files-damage.test.ts';
 const UPGRADES = 'tests/sim/typed/upgrades.slow.test.ts';
 const VALUES = 'tests/sim/topics/values.slow.test.ts';
-const PIECE_NEEDED = by(FILE_DAMAGE, 'the advised repair brings them back');
-const ALL_NEED_PIECE = by(FILE_DAMAGE, 'go on after a repair of one of them');
+const BLOCK_NEEDED = by(FILE_DAMAGE, 'the advised repair brings them back');
+const ALL_NEED_BLOCK = by(FILE_DAMAGE, 'go on after a repair of one of them');
 const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
 const HANG = by('tests/cluster/typed-hang.test.ts', 'a member names the entry, and skips it');
 const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
@@ -44,9 +44,9 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['JOIN', 'GUESSED_ID'],
     ['shutdown', 'PEER_VERSION'],
   ],
-  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_PIECE]],
+  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_BLOCK]],
   'cluster/src/module/recovery/repair-member.ts': [
-    ['fileRemedy', PIECE_NEEDED],
+    ['fileRemedy', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
   ],
   'cluster/src/module/recovery/start-member.ts': [
@@ -60,10 +60,10 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['OWN_ARCHIVE', 'OTHER_LOG'],
     ['remedyText', 'ALL_DAMAGED'],
     ['RESTORE', 'ALL_DAMAGED'],
-    ['fileRemedy', ALL_NEED_PIECE],
+    ['fileRemedy', ALL_NEED_BLOCK],
   ],
   'cluster/src/service/file-mender.ts': [
-    ['fileRemedy', PIECE_NEEDED],
+    ['fileRemedy', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
     ['fileRemedy', 'FILE_DAMAGED'],
   ],

@@ -91,12 +91,12 @@ export class FileSite {
 
   /** Scans a file, and expects the right bytes in all that it delivers. @returns the other ranges. */
   holes({ service }: FileNode, name: string): string {
-    const pieces = service.cluster?.files.scan(name, 0, this.lengths.get(name) ?? 0) ?? [];
-    const wrong = pieces.filter(
+    const blocks = service.cluster?.files.scan(name, 0, this.lengths.get(name) ?? 0) ?? [];
+    const wrong = blocks.filter(
       ({ position, bytes }) => bytes && Buffer.compare(bytes, contentOf(name, position, bytes.length)) !== 0,
     );
     expect(wrong.map(({ position }) => position)).toEqual([]);
-    return pieces.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
+    return blocks.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Damage in the files of a service costs only the pieces that it has hit. See ADR 261. */
+/** Damage in the files of a service costs only the blocks that it has hit. See ADR 261. */
 import { BACKUP, BackupStage, VAULT } from './backup/backup-stage.ts';
 import { hasReported } from './counter-service.ts';
 import {
@@ -58,7 +58,7 @@ it('members and a standby mend one file from each other while they run, also wit
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
 
-it('without any copy the cluster serves and replaces a member, until a backup mends one piece and one is given up', () =>
+it('without any copy the cluster serves and replaces a member, until a backup mends one block and one is given up', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [wiped, other] = site.followers;
@@ -100,7 +100,7 @@ it('without any copy the cluster serves and replaces a member, until a backup me
     expect(await repair(wiped)).toMatch(/^0 .*mendedLength=0/);
   }));
 
-it('a member whose damage only another one has found learns of it, and gets the piece after a repair of the third @nightly', () =>
+it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -172,7 +172,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
 
-it('members whose entry needs a piece without any copy wait, and go on after a repair of one of them @nightly', () =>
+it('members whose entry needs a block without any copy wait, and go on after a repair of one of them @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);

@@ -64,7 +64,7 @@ it('a file whose last sector is bad gets its rest, and that sector @nightly', ()
     expect(await copiesOf(site, behind)).toContain('a1.dat');
   }));
 
-it('a read of a damaged piece ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
+it('a read of a damaged block ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -73,7 +73,7 @@ it('a read of a damaged piece ends the entry without an answer, even if the serv
     expect(await site.call('swallow a1')).toBe('70000');
     await site.expectWhole();
     expect(writes).toEqual(['a1.dat']);
-    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a piece that is not intact`)).toBe(true);
+    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a block that is not intact`)).toBe(true);
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
@@ -95,7 +95,7 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
     site.call('check a2').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toMatch(
-      /a2\.dat: the service needs a piece.*cluster repair BACKUP_DIR.*restore the same backup/s,
+      /a2\.dat: the service needs a block.*cluster repair BACKUP_DIR.*restore the same backup/s,
     );
     leader.disk.restore(intact);
     await cluster.recover();
@@ -111,7 +111,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
       node.disk.flip(pathOf('a'), 1000 + node.id);
     }
     cluster.setCalmStep(50);
-    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: pieces are not intact')), 130_000);
+    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
     await cluster.until(() => site.notes(/is repaired/).length === 2);
     await site.expectWhole();
   }));

@@ -75,7 +75,7 @@ it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
     }
   }));
 
-it('a power cut at any point of a repair in a running member harms no other piece', () =>
+it('a power cut at any point of a repair in a running member harms no other block', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;

@@ -67,7 +67,7 @@ it('refuses bad names and ranges, and changes outside an entry', () =>
     expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
     expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
     expect(() => files?.scan('a', 0, 41)).toThrow('name=a from=0 to=41 fileLength=40');
-    expect(() => files?.read('a', 5)).toThrow('no piece begins at this position: name=a position=5');
+    expect(() => files?.read('a', 5)).toThrow('no block begins at this position: name=a position=5');
     expect(() => files?.giveUp('a', 0, 40)).toThrow('files.giveUp is not possible outside');
     expect(() => files?.read('b', 0)).toThrow('no such file: name=b');
     site.call('append ../x 20').catch(() => undefined);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Damage in the files of a topic costs only the messages that it has hit. See ADR 262. */
-import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-pieces';
+import { FileWindow, hashOfName, NO_PREFIX, writeHeader } from '@aeron/cluster/files/file-blocks';
 import type { Topic } from '@aeron/typed';
 import { follow, range, run, type Stage } from './stage.ts';
 

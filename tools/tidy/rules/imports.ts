@@ -43,7 +43,7 @@ const MAY_TOUCH_SYSTEM = [
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/services\/src\/wire\/encoding\.ts$/,
   /^packages\/typed\/src\/(state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
-  /^packages\/cluster\/src\/(files\/file-pieces|points\/(manifest|part-store)|tools\/restore)\.ts$/,
+  /^packages\/cluster\/src\/(files\/file-blocks|points\/(manifest|part-store)|tools\/restore)\.ts$/,
   /^packages\/archive\/src\/checksum\/checksum\.ts$/,
   // Node 20 has no WebSocket.
   /^packages\/services\/src\/thin\/web-sockets\.ts$/,

@@ -56,7 +56,7 @@ export interface RetentionCut {
   readonly deletedBytes: number;
 }
 
-interface Piece {
+interface Part {
   readonly recording: RetainedRecording;
   readonly index: number;
   readonly modifiedMs: number;
@@ -71,11 +71,11 @@ export function planRetention(
 ): readonly RetentionCut[] {
   const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY } = limits;
   const dropped = new Set(beyondCount(recordings, limits.maxCount));
-  const pieces = recordings.flatMap(piecesOf).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
-  let remainingBytes = pieces.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
+  const parts = recordings.flatMap(partsOf).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
+  let remainingBytes = parts.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
   /** The number of segments that each recording loses. */
   const cuts = new Map<RetainedRecording, number>();
-  for (const { recording, index, modifiedMs, length } of pieces) {
+  for (const { recording, index, modifiedMs, length } of parts) {
     const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
     const isNext = (cuts.get(recording) ?? 0) === index; // only from the start on
     const isNeeded = isActive(recording) && index === recording.segments.length - 1;
@@ -107,7 +107,7 @@ function cutOf({ descriptor, segments }: RetainedRecording, count: number): Rete
   return { recordingId, newStartPosition, basePositions, deletedBytes };
 }
 
-function piecesOf(recording: RetainedRecording): Piece[] {
+function partsOf(recording: RetainedRecording): Part[] {
   const { startPosition, stopPosition, segmentFileLength } = recording.descriptor;
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   return recording.segments.map(({ basePosition, modifiedMs }, index) => {

@@ -2,16 +2,16 @@
 /**
  * The files of a service: where they lie, how a snapshot names them, and whether a directory has them. See ADR 237.
  *
- *     service-files/SERVICE_ID/NAME.dat         the pieces
+ *     service-files/SERVICE_ID/NAME.dat         the blocks
  *                              NAME.unverified  it may be damaged, so a start verifies it
- *                              NAME.needed      the service can't go on without a damaged piece of it
+ *                              NAME.needed      the service can't go on without a damaged block of it
  *                              reported         where other members have found damage in these files
  */
 import { DAMAGE_REPORTS_NAME } from '@aeron/archive/internal';
 import { AeronError, type Files, FORMATS, refuseNewer, type Task } from '@aeron/core/internal';
 import { type ByteRange, rangesText } from './byte-ranges.ts';
-import { type FilePrefix, NO_PREFIX } from './file-pieces.ts';
-import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './piece-reader.ts';
+import { type FoundDamage, findDamage, readerOfPath, type Stretch, stretchesOutside } from './file-block-reader.ts';
+import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 
 /** A file as a snapshot names it. The file on the disk may be longer. */
 export interface ListedFile extends FilePrefix {
@@ -188,7 +188,7 @@ export function fileDamageText(directory: string, name: string, problem: string)
   return `${DAMAGE_TEXT}: path=${filePath(directory, name)}: ${problem}`;
 }
 
-/** What an operator can do if no member delivers a piece. */
+/** What an operator can do if no member delivers a block. */
 export function fileRemedy(clusterDirectory: string): string {
   return `To mend it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
 }

@@ -18,7 +18,7 @@ import {
   type Task,
   withOpenFile,
 } from '@aeron/core/internal';
-import { DISK_STEP } from '../files/piece-reader.ts';
+import { DISK_STEP } from '../files/file-block-reader.ts';
 import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
 import { directorySource, type FileRange, type FileSource } from '../recordings/file-sources.ts';

@@ -2,7 +2,7 @@
 /** Copies the files of the services into parts, as far as the backup lacks them. */
 import { AeronError, type Platform, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
-import { NO_PREFIX } from '../files/file-pieces.ts';
+import { NO_PREFIX } from '../files/file-blocks.ts';
 import type { FileLists, ListedFile } from '../files/service-file-list.ts';
 import { fetchFile, problemsText, type SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
@@ -88,7 +88,7 @@ function* copyFile(
   }
 }
 
-/** The checksums of the pieces decide the rest. They can't do that across a range that was given up. */
+/** The checksums of the blocks decide the rest. They can't do that across a range that was given up. */
 function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
   const isStillGivenUp = known.givenUp.every((old) =>
     file.givenUp.some(({ from, to }) => from <= old.from && old.to <= to),

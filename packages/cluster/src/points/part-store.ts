@@ -18,7 +18,7 @@ import {
   toError,
   withOpenFile,
 } from '@aeron/core/internal';
-import { DISK_STEP } from '../files/piece-reader.ts';
+import { DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
 import { PART_NAME, type Part, RECORDINGS_FOLDER } from './manifest.ts';
 

@@ -4,7 +4,7 @@ import { messagesOf, type StoredMessage, type StoredRecording } from '@aeron/arc
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
-import { DISK_STEP } from '../files/piece-reader.ts';
+import { DISK_STEP } from '../files/file-block-reader.ts';
 import type { NewTerm } from '../files/recording-log.ts';
 import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';

@@ -2,7 +2,7 @@
 /** Writes what a point has into the directories of a member. */
 import { importRecordings } from '@aeron/archive/internal';
 import { AeronError, type FileSync, type Files, type Task, until } from '@aeron/core/internal';
-import { DISK_STEP } from '../files/piece-reader.ts';
+import { DISK_STEP } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
 import { lengthOf, type RestorePoint } from './manifest.ts';
 import type { PartStore } from './part-store.ts';

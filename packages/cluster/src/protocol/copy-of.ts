@@ -11,7 +11,7 @@ export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?
 }
 
 /**
- * The bytes of a message in one piece, without a copy if possible.
+ * The bytes of a message in one array, without a copy if possible.
  *
  * @throws AeronError INVALID_ARGUMENT if it is none.
  */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Gives a directory the files that a set of snapshots names. Repairs, standby snapshots, backups and restores all use
- * it. It verifies the local bytes, and fetches the pieces that are not among them. See ADR 238.
+ * it. It verifies the local bytes, and fetches the blocks that are not among them. See ADR 238.
  */
 import { AeronError, directoryOf, type Platform, polling, startFileSync, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
-import { type FilePrefix, NO_PREFIX } from '../files/file-pieces.ts';
+import { type FilePrefix, NO_PREFIX } from '../files/file-blocks.ts';
 import {
   deleteIfPresent,
   type FileLists,
@@ -24,7 +24,7 @@ export interface CopiedFiles {
   readonly fileCount: number;
   /** The bytes that have come from the sources. */
   readonly length: number;
-  /** The files with pieces that no source has delivered. They are marked as unverified. */
+  /** The files with blocks that no source has delivered. They are marked as unverified. */
   readonly incomplete: readonly (Target & Mended)[];
 }
 
@@ -73,7 +73,7 @@ export class FileCopier {
     }
   }
 
-  /** As `copy`, but pieces that no source has are only a part of the result. */
+  /** As `copy`, but blocks that no source has are only a part of the result. */
   *copyAvailable(wanted: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(wanted);

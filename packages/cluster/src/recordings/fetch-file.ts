@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a file of a service from several sources, each piece from one that has it intact. See ADR 261. */
+/** Reads a file of a service from several sources, each block from one that has it intact. See ADR 261. */
 import type { Clock, Task } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
-import { differ, type FilePrefix } from '../files/file-pieces.ts';
-import { DISK_STEP, PieceReader, type ReadBytes, type Run, type Stretch } from '../files/piece-reader.ts';
+import { DISK_STEP, FileBlockReader, type ReadBytes, type Run, type Stretch } from '../files/file-block-reader.ts';
+import { differ, type FilePrefix } from '../files/file-blocks.ts';
 import { type ListedFile, neededStretches } from '../files/service-file-list.ts';
 import type { FileRange, FileSource } from './file-sources.ts';
 
@@ -98,7 +98,7 @@ export interface Fetched {
   readonly problems: ReadonlyMap<FileSource, string>;
   /** The sources do not continue the prefix. Drop what was delivered, and fetch the file from its start. */
   readonly isPrefixForeign?: boolean;
-  /** This source has delivered pieces of another incarnation. Drop what was delivered, and fetch again without it. */
+  /** This source has delivered blocks of another incarnation. Drop what was delivered, and fetch again without it. */
   readonly foreignSource?: FileSource | undefined;
 }
 
@@ -148,7 +148,7 @@ export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePr
   return result;
 }
 
-/** Delivers the pieces of a stretch that any source has intact. */
+/** Delivers the blocks of a stretch that any source has intact. */
 export function fetchStretch(pool: SourcePool, wanted: FetchedFile, stretch: Stretch, onBytes: OnBytes): Task<Fetched> {
   return new StretchFetch(pool, wanted, stretch).run(onBytes);
 }
@@ -157,7 +157,7 @@ class StretchFetch {
   readonly #pool: SourcePool;
   readonly #wanted: FetchedFile;
   readonly #stretch: Stretch;
-  readonly #readers = new Map<FileSource, PieceReader>();
+  readonly #readers = new Map<FileSource, FileBlockReader>();
   /** The sources that were told of their damage. Each then verifies its whole file. */
   readonly #told = new Set<FileSource>();
   /** The source of the last run. It is asked first, because its next read is on its way. */
@@ -221,11 +221,11 @@ class StretchFetch {
     return undefined;
   }
 
-  /** Whether a source has other pieces before the position. In another incarnation, no piece may even begin there. */
+  /** Whether a source has other blocks before the position. In another incarnation, no block may even begin there. */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
       const mayBeWithin = source !== this.#source && reader.lacksHeaderAt(position) && !this.#wanted.isRetry;
-      if (mayBeWithin && (yield* this.#newReader(source).isWithinPiece(position))) {
+      if (mayBeWithin && (yield* this.#newReader(source).isWithinBlock(position))) {
         problems.set(source, OTHER_INCARNATION);
       }
       if (problems.get(source) === OTHER_INCARNATION) {
@@ -243,11 +243,11 @@ class StretchFetch {
     return end;
   }
 
-  #newReader(source: FileSource): PieceReader {
+  #newReader(source: FileSource): FileBlockReader {
     const { serviceId, file } = this.#wanted;
     const { name } = file;
     const { to } = this.#stretch;
     const read: ReadBytes = (position, length) => this.#pool.read(source, { serviceId, name, position, length });
-    return new PieceReader(name, read, to);
+    return new FileBlockReader(name, read, to);
   }
 }

@@ -4,7 +4,7 @@ import { settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Files, polling, type Task, toError, until } from '@aeron/core/internal';
-import { readerOfPath } from '../files/piece-reader.ts';
+import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
 
@@ -38,7 +38,7 @@ export interface FileSource {
    * @throws Error if the source has nothing more of this file.
    */
   read(range: FileRange): Task<Uint8Array>;
-  /** Tells the owner of the copy that the piece at this position is damaged. It never throws. */
+  /** Tells the owner of the copy that the block at this position is damaged. It never throws. */
   reportDamage?(place: Omit<FileRange, 'length'>): Task<void>;
   close(): void;
 }

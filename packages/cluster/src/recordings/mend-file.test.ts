@@ -4,13 +4,13 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import fc from 'fast-check';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import {
+  FILE_BLOCK_HEADER_LENGTH,
   type FilePrefix,
   FileWindow,
   hashOfName,
   NO_PREFIX,
-  PIECE_HEADER_LENGTH,
   writeHeader,
-} from '../files/file-pieces.ts';
+} from '../files/file-blocks.ts';
 import { formatFileList, inspectFile, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { fetchFile, SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
@@ -31,9 +31,9 @@ function build(payloads: readonly (string | Buffer)[], name = 'a', after = NO_PR
   let prefix = after;
   const ranges: ByteRange[] = [];
   const parts = payloads.flatMap((payload) => {
-    const [header, bytes] = [new Uint8Array(PIECE_HEADER_LENGTH), Buffer.from(payload)];
+    const [header, bytes] = [new Uint8Array(FILE_BLOCK_HEADER_LENGTH), Buffer.from(payload)];
     const checksum = writeHeader(new DataView(header.buffer), hashOfName(name), prefix, [bytes]);
-    const length = prefix.length + PIECE_HEADER_LENGTH + bytes.length;
+    const length = prefix.length + FILE_BLOCK_HEADER_LENGTH + bytes.length;
     ranges.push({ from: prefix.length, to: length });
     prefix = { length, checksum };
     return [header, bytes];
@@ -65,8 +65,8 @@ function flipped(bytes: Buffer, ...positions: number[]): Buffer {
 }
 
 function holesOf(bytes: Buffer): string {
-  const pieces = new FileWindow('a', 0, bytes).split(0, bytes.length);
-  return pieces.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
+  const blocks = new FileWindow('a', 0, bytes).split(0, bytes.length);
+  return blocks.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
 }
 
 function mend(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsProof = false) {
@@ -83,7 +83,7 @@ function mend(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsP
   return { left, bytes: Buffer.from(files.read('/files/a.dat')) };
 }
 
-it('any damaged byte costs exactly its piece, also if the payload imitates a piece', () => {
+it('any damaged byte costs exactly its block, also if the payload imitates a block', () => {
   const imitation = (length: number) => build(['evil'], 'a', { length, checksum: 5 }).bytes;
   const { bytes, ranges } = build(['', imitation(32), 'text', imitation(88)]);
   for (const { from, to } of ranges) {
@@ -93,13 +93,13 @@ it('any damaged byte costs exactly its piece, also if the payload imitates a pie
   }
 });
 
-it('intact pieces in the wrong place or the wrong file are damage', () => {
+it('intact blocks in the wrong place or the wrong file are damage', () => {
   const { bytes } = build(['same', 'same', 'same']);
   bytes.copy(bytes, 20, 0, 20);
   expect([holesOf(bytes), holesOf(build(['same'], 'b').bytes)]).toEqual(['20-40', '0-20']);
 });
 
-it('exactly the pieces stay damaged that no copy has intact', () => {
+it('exactly the blocks stay damaged that no copy has intact', () => {
   const lengths = fc.array(fc.constantFrom(0, 1, 9, 30, 30, 700, 5000, 524_260, 600_000), {
     minLength: 1,
     maxLength: 8,
@@ -123,11 +123,11 @@ it('exactly the pieces stay damaged that no copy has intact', () => {
   fc.assert(property, { numRuns: 60, seed: Number(process.env.SEED ?? 1) });
 });
 
-describe.each(['TWO', 'a longer second piece'])('another incarnation, which goes on with "%s"', (second) => {
+describe.each(['TWO', 'a longer second block'])('another incarnation, which goes on with "%s"', (second) => {
   const ours = build(['one', 'two', 'three', 'four', 'five']);
   const other = build(['one', second, 'three', 'four', 'five']);
 
-  it('gives only the pieces that both have', () => {
+  it('gives only the blocks that both have', () => {
     expect(mend(ours.file, flipped(ours.bytes, 17), [other.bytes], true).left).toEqual([]);
     for (const local of [flipped(ours.bytes, 36), flipped(ours.bytes, 56), ours.bytes.subarray(0, 19)]) {
       expect(mend(ours.file, local, [other.bytes], true).bytes).toEqual(local);

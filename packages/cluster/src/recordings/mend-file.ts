@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes intact pieces over the damaged stretches of a file, in place. A crash leaves each piece mended or still
+ * Writes intact blocks over the damaged stretches of a file, in place. A crash leaves each block mended or still
  * damaged. See ADR 261.
  */
 import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
-import { DISK_STEP, type Stretch, stretchesOutside } from '../files/piece-reader.ts';
+import { DISK_STEP, type Stretch, stretchesOutside } from '../files/file-block-reader.ts';
 import { deleteIfPresent, filePath, neededStretches } from '../files/service-file-list.ts';
 import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
 
 /**
- * Only the end of a stretch shows whether its pieces are of this incarnation, and once they are written they look
+ * Only the end of a stretch shows whether its blocks are of this incarnation, and once they are written they look
  * intact. So they wait in memory. What exceeds this length is fetched a second time.
  */
 const HELD_LENGTH = 48 * 1024 ** 2;
-/** A member that can serve without a piece waits this long for a source. */
+/** A member that can serve without a block waits this long for a source. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
 interface MendedFile extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
-  /** The sources may be of any incarnation, so only pieces that lead to a known checksum are taken. */
+  /** The sources may be of any incarnation, so only blocks that lead to a known checksum are taken. */
   readonly needsProof?: boolean;
-  /** Called if a write has met a bad sector, which may also have held a part of a piece beside the stretch. */
+  /** Called if a write has met a bad sector, which may also have held a part of a block beside the stretch. */
   readonly onBadSector?: () => void;
 }
 
@@ -59,7 +59,7 @@ export function* mendFile(pool: SourcePool, target: MendedFile, damaged: readonl
 function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): Task<Mended> {
   const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
   if (fetched.isPrefixForeign) {
-    // Either the pieces before the stretch or the sources are of another incarnation. The checksum at the end decides.
+    // Either the blocks before the stretch or the sources are of another incarnation. The checksum at the end decides.
     const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
     const wider = { ...stretch, from, previousChecksum: undefined };
     const mended = yield* mendStretch(pool, { ...target, needsProof: true }, wider);

@@ -266,7 +266,7 @@ export function* readFileLists(
 export interface StoredSnapshot {
   readonly label: SnapshotLabel;
   readonly entries: readonly StoredMessage[];
-  /** Each piece is valid until the next one is read. */
+  /** Each chunk is valid until the next one is read. */
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 

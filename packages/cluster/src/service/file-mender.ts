@@ -18,8 +18,8 @@ import {
 import { parseClusterMembers } from '../config/cluster-members.ts';
 import { REMEDIES } from '../consensus/refusals.ts';
 import { type ByteRange, lengthOfRanges, partsOutside, rangeAt, rangesText, withRange } from '../files/byte-ranges.ts';
-import type { FilePiece } from '../files/file-pieces.ts';
-import { DISK_STEP, type Stretch, stretchesOutside } from '../files/piece-reader.ts';
+import { DISK_STEP, type Stretch, stretchesOutside } from '../files/file-block-reader.ts';
+import type { FileBlock } from '../files/file-blocks.ts';
 import {
   deleteIfPresent,
   fileDamageText,
@@ -81,7 +81,7 @@ class UnverifiedFile {
   unwritableEnd = 0;
   /** Set while the consensus module is asked about the damage that ends here. */
   askedEnd: number | undefined;
-  problem = 'pieces are not intact';
+  problem = 'blocks are not intact';
   reported = NO_RANGES;
   reportedLoss = '';
   foundNs = 0;
@@ -143,9 +143,9 @@ export class FileMender implements DamageListener {
     return this.#unverifiedFiles.get(name)?.damaged.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
   }
 
-  onScanned(name: string, pieces: readonly FilePiece[]): void {
+  onScanned(name: string, blocks: readonly FileBlock[]): void {
     const known = this.#unverifiedFiles.get(name);
-    for (const { position: from, end: to, bytes } of pieces) {
+    for (const { position: from, end: to, bytes } of blocks) {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
       } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
@@ -199,7 +199,7 @@ export class FileMender implements DamageListener {
 
   onNeeded(name: string, position: number): never {
     const { config, state, store, tap } = this.#dependencies;
-    const problem = `the service needs a piece that is not intact: position=${position}`;
+    const problem = `the service needs a block that is not intact: position=${position}`;
     const text = fileDamageText(store.directory, name, problem);
     const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);

@@ -4,7 +4,7 @@
 import { readAroundBadSectors, writeOverBadSectors } from '@aeron/archive/internal';
 import { AeronError, type Files, isRemoved, type OpenFile, toError } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
-import { hashOfName, PIECE_HEADER_LENGTH, writeHeader } from '../files/file-pieces.ts';
+import { FILE_BLOCK_HEADER_LENGTH, hashOfName, writeHeader } from '../files/file-blocks.ts';
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
 /** This much of one file is worth a system call. */
@@ -14,7 +14,7 @@ const SMALLEST_BUFFER_LENGTH = 1024;
 const BUFFERS_LENGTH = 16 * 1024 * 1024;
 const MAX_OPEN_COUNT = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-const header = new Uint8Array(PIECE_HEADER_LENGTH);
+const header = new Uint8Array(FILE_BLOCK_HEADER_LENGTH);
 const headerView = new DataView(header.buffer);
 
 export class StoredFile implements ListedFile {
@@ -23,7 +23,7 @@ export class StoredFile implements ListedFile {
   checksum = 0;
   /** It is replaced, never changed. */
   givenUp: readonly ByteRange[] = [];
-  /** The pieces that the operating system has, and their checksum. */
+  /** The blocks that the operating system has, and their checksum. */
   writtenLength = 0;
   writtenChecksum = 0;
   syncedLength = 0;
@@ -94,7 +94,7 @@ export class FileStore {
     return this.live.get(name);
   }
 
-  /** @param length of the piece with its header. @returns its checksum. */
+  /** @param length of the block with its header. @returns its checksum. */
   append(name: string, parts: readonly Uint8Array[], length: number): number {
     const file = this.live.get(name) ?? this.#create(name);
     if (file.bufferedLength + length > WRITE_LENGTH && this.failure === undefined) {
@@ -108,7 +108,7 @@ export class FileStore {
       this.#grow(file, file.bufferedLength + length);
     }
     file.buffer.set(header, file.bufferedLength);
-    file.bufferedLength += PIECE_HEADER_LENGTH;
+    file.bufferedLength += FILE_BLOCK_HEADER_LENGTH;
     for (const part of parts) {
       file.buffer.set(part, file.bufferedLength);
       file.bufferedLength += part.length;
@@ -261,7 +261,7 @@ export class FileStore {
     return file.bufferedLength === 0;
   }
 
-  /** Writes all up to the end of the last piece. After a failure it can be repeated, because it names its position. */
+  /** Writes all up to the end of the last block. After a failure it can be repeated, because it names its position. */
   #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
     let position = file.writtenLength;
     try {
@@ -317,7 +317,7 @@ export class FileStore {
   }
 }
 
-/** The header and the parts of a long piece. The last part is usually the long one, and is not copied. */
+/** The header and the parts of a long block. The last part is usually the long one, and is not copied. */
 function inFewWrites(parts: readonly Uint8Array[]): Uint8Array[] {
   return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];
 }

@@ -2,8 +2,8 @@
 /** The files that are a part of a service's replicated state. See ADR 237 and ADR 261. */
 import { AeronError } from '@aeron/core/internal';
 import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
-import { type FilePiece, FileWindow, MAX_PIECE_LENGTH, PIECE_HEADER_LENGTH } from '../files/file-pieces.ts';
-import { DISK_STEP, PieceReader } from '../files/piece-reader.ts';
+import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';
+import { FILE_BLOCK_HEADER_LENGTH, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
@@ -20,13 +20,13 @@ export interface FileDamage {
 /** @internal */
 export interface DamageListener {
   damageAt(name: string, position: number): FileDamage | undefined;
-  /** The ranges whose pieces look intact, but are known to be of another incarnation. */
+  /** The ranges whose blocks look intact, but are known to be of another incarnation. */
   foreignRanges(name: string): readonly ByteRange[];
   /** Gets what a scan has found outside the given-up ranges. */
-  onScanned(name: string, pieces: readonly FilePiece[]): void;
+  onScanned(name: string, blocks: readonly FileBlock[]): void;
   askAgain(name: string): void;
   onGivenUp(name: string): void;
-  /** The service can't go on without this piece. */
+  /** The service can't go on without this block. */
   onNeeded(name: string, position: number): never;
 }
 
@@ -42,8 +42,8 @@ export interface ServiceFilesDependencies {
  * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot
  * names them and does not copy them. Repairs, standbys and backups carry them.
  *
- * A file is a row of pieces, one for each append. Each has a checksum, and a damaged one is repaired from any other
- * member. A piece takes `PIECE_HEADER_LENGTH` bytes more than were appended, and positions count those too.
+ * A file is a sequence of blocks, one for each append. Each has a checksum, and a damaged one is repaired from any
+ * other member. A block takes `FILE_BLOCK_HEADER_LENGTH` bytes more than were appended, and positions count those too.
  *
  * A name has 1 to 100 characters: ASCII letters, digits, `_`, `.` and `-`.
  */
@@ -56,10 +56,10 @@ export class ServiceFiles {
   }
 
   /**
-   * Adds one piece with a copy of all parts, at the position `length(name) ?? 0`. It does not wait for the disk,
+   * Adds one block with a copy of all parts, at the position `length(name) ?? 0`. It does not wait for the disk,
    * because the log has the entry already. It never throws because of this member's disk.
    *
-   * @returns the checksum of the piece, which also covers all pieces before it.
+   * @returns the checksum of the block, which also covers all blocks before it.
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT.
    */
   append(name: string, ...parts: Uint8Array[]): number {
@@ -68,7 +68,7 @@ export class ServiceFiles {
     if (store.fileOf(name) === undefined) {
       checkName(name);
     }
-    let length = PIECE_HEADER_LENGTH;
+    let length = FILE_BLOCK_HEADER_LENGTH;
     for (const bytes of parts) {
       if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
         const found = Object.prototype.toString.call(bytes);
@@ -76,9 +76,9 @@ export class ServiceFiles {
       }
       length += bytes.length;
     }
-    if (length > MAX_PIECE_LENGTH) {
-      const details = `name=${name} length=${length} max=${MAX_PIECE_LENGTH}`;
-      throw new AeronError('INVALID_ARGUMENT', `the piece is too long: ${details}`);
+    if (length > MAX_FILE_BLOCK_LENGTH) {
+      const details = `name=${name} length=${length} max=${MAX_FILE_BLOCK_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the block is too long: ${details}`);
     }
     return store.append(name, parts, length);
   }
@@ -104,49 +104,50 @@ export class ServiceFiles {
   /**
    * Returns a new, verified copy of what one append has added. Any callback may call it.
    *
-   * The result of an entry must not depend on a disk. So if the piece is damaged, the service applies no further entry
+   * The result of an entry must not depend on a disk. So if the block is damaged, the service applies no further entry
    * and sends nothing more, even if it catches the error. The member restarts within its process, and repairs the file.
    *
-   * @throws AeronError INVALID_ARGUMENT if no piece begins there, or it is given up; AgentTerminationError.
+   * @throws AeronError INVALID_ARGUMENT if no block begins there, or it is given up; AgentTerminationError.
    */
   read(name: string, position: number): Uint8Array {
     const { damage } = this.#dependencies;
-    const file = this.#fileWith(name, position, position + PIECE_HEADER_LENGTH);
+    const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_LENGTH);
     if (rangeAt(file.givenUp, position) !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `the piece is given up: name=${name} position=${position}`);
+      throw new AeronError('INVALID_ARGUMENT', `the block is given up: name=${name} position=${position}`);
     }
-    const { end } = this.#window(name, position, position + PIECE_HEADER_LENGTH).headerAt(position, file.length) ?? {};
+    const { end } =
+      this.#window(name, position, position + FILE_BLOCK_HEADER_LENGTH).headerAt(position, file.length) ?? {};
     if (rangeAt(damage.foreignRanges(name), position) !== undefined) {
       return damage.onNeeded(name, position);
     }
-    if (end === undefined && this.#isWithinPiece(file, position)) {
-      throw new AeronError('INVALID_ARGUMENT', `no piece begins at this position: name=${name} position=${position}`);
+    if (end === undefined && this.#isWithinBlock(file, position)) {
+      throw new AeronError('INVALID_ARGUMENT', `no block begins at this position: name=${name} position=${position}`);
     }
-    const pieces =
+    const blocks =
       end === undefined ? [] : this.#window(name, position, end).split(position, end, checksumAt(file, end));
-    return pieces[0]?.bytes ?? damage.onNeeded(name, position);
+    return blocks[0]?.bytes ?? damage.onNeeded(name, position);
   }
 
   /**
-   * Reads the pieces of a range in one go. The result covers the range without holes. Damage does not stop the member:
+   * Reads the blocks of a range in one go. The result covers the range without holes. Damage does not stop the member:
    * its stretch has no bytes, and a repair begins. A given-up stretch is an item of its own, also without bytes.
    *
    * **The result differs between the members, so it must never decide replicated state.**
    *
-   * @param from where a piece begins.
-   * @param to where a piece ends.
+   * @param from where a block begins.
+   * @param to where a block ends.
    * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within it.
    */
-  scan(name: string, from: number, to: number): FilePiece[] {
+  scan(name: string, from: number, to: number): FileBlock[] {
     const { damage } = this.#dependencies;
     const file = this.#fileWith(name, from, to);
     const window = this.#window(name, from, to);
     return cover({ from, to }, file.givenUp, (needed) => {
-      const pieces = cover(needed, damage.foreignRanges(name), (part) =>
+      const blocks = cover(needed, damage.foreignRanges(name), (part) =>
         window.split(part.from, part.to, checksumAt(file, part.to)),
       );
-      damage.onScanned(name, pieces);
-      return pieces;
+      damage.onScanned(name, blocks);
+      return blocks;
     });
   }
 
@@ -165,7 +166,7 @@ export class ServiceFiles {
   }
 
   /**
-   * Accepts the loss of whole pieces on all members. Nobody verifies, repairs, reports or needs them again. The bytes
+   * Accepts the loss of whole blocks on all members. Nobody verifies, repairs, reports or needs them again. The bytes
    * on the disk stay as they are.
    *
    * @throws as `append`.
@@ -185,13 +186,13 @@ export class ServiceFiles {
   }
 
   /** A wrong position is a fault of the service, and no repair would help. */
-  #isWithinPiece(file: ListedFile, position: number): boolean {
+  #isWithinBlock(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;
     function* read(from: number, length: number) {
       yield DISK_STEP;
       return store.read(file.name, from, length);
     }
-    for (const task = new PieceReader(file.name, read, file.length).isWithinPiece(position); ; ) {
+    for (const task = new FileBlockReader(file.name, read, file.length).isWithinBlock(position); ; ) {
       const step = task.next();
       if (step.done === true) {
         return step.value;
@@ -216,8 +217,8 @@ function checksumAt(file: ListedFile, position: number): number | undefined {
   return position === file.length ? file.checksum : undefined;
 }
 
-/** The pieces of a range, with an item without bytes for each of the skipped ranges. */
-function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: ByteRange) => FilePiece[]): FilePiece[] {
+/** The blocks of a range, with an item without bytes for each of the skipped ranges. */
+function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: ByteRange) => FileBlock[]): FileBlock[] {
   if (skipped.length === 0) {
     return split(range);
   }

@@ -20,7 +20,7 @@ export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callba
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;
-  readonly #pieces: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
 
   constructor(dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>) {
     this.#dependencies = dependencies;
@@ -56,16 +56,16 @@ export class ServiceQueries {
     if (isLeader && (state.logPosition < logPosition || callbacks.isWithinEntry)) {
       return false;
     }
-    this.#pieces.push(payload.slice());
+    this.#chunks.push(payload.slice());
     if (!isLast) {
       return true;
     }
-    const pieces = this.#pieces.splice(0);
+    const chunks = this.#chunks.splice(0);
     if (isLeader) {
       const session = sessions.get(clusterSessionId);
-      const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+      const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
       const buffer = AtomicBuffer.allocate(length);
-      buffer.bytes.set(Buffer.concat(pieces));
+      buffer.bytes.set(Buffer.concat(chunks));
       meter.onQuery(session, queryId, length);
       // After a failure the message is admitted, so that the log decides as without validation.
       const isAdmitted =

@@ -52,7 +52,7 @@ export class StandbyReaders {
   readonly #marks: Mark[] = [];
   /** The time of the last mark that it has reached. All times are those of the module's clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
-  #pieces: Uint8Array[] = [];
+  #chunks: Uint8Array[] = [];
   #waitingLength = 0;
   /** Asks the waiting queries again, one in each step. */
   #sweep: Iterator<void> | undefined;
@@ -94,13 +94,13 @@ export class StandbyReaders {
     if (this.#dependencies.callbacks.isWithinEntry) {
       return false;
     }
-    this.#pieces.push(payload.slice());
+    this.#chunks.push(payload.slice());
     if (!isLast) {
       return true;
     }
-    const query = { data: Buffer.concat(this.#pieces), timeMs };
+    const query = { data: Buffer.concat(this.#chunks), timeMs };
     const reader = this.#readers.get(clusterSessionId);
-    this.#pieces = [];
+    this.#chunks = [];
     this.#dependencies.meter.onQuery(reader?.session, queryId, query.data.length);
     if (reader !== undefined) {
       reader.waiting.add(query);

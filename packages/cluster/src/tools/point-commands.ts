@@ -2,7 +2,7 @@
 /** The commands `list-points` and `prune-points`, and what all commands on restore points share. */
 import { delay } from '@aeron/client/internal';
 import { ConfigurationError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
-import { DISK_STEP } from '../files/piece-reader.ts';
+import { DISK_STEP } from '../files/file-block-reader.ts';
 import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
 import { choosePoint, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
 import { importMirror } from '../points/import-mirror.ts';

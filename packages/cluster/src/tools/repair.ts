@@ -56,7 +56,7 @@ export async function repair(call: ClusterToolCall, [backup = '']: readonly stri
   }
   call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
   if (total.mendedLength > 0) {
-    call.print('While this member runs, the others that have found the same damage get the pieces within about 15 s.');
+    call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
   }
   return total.damagedLength === 0
     ? EXIT_SUCCESS

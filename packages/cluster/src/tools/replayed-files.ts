@@ -35,7 +35,7 @@ export class ReplayedFiles {
         askAgain: () => undefined,
         onGivenUp: () => undefined,
         onNeeded: (name, position) => {
-          const problem = `a piece is not intact: position=${position}`;
+          const problem = `a block is not intact: position=${position}`;
           const advice = 'If the member runs, it may have deleted the file meanwhile. Then use --from, or a backup';
           throw new AgentTerminationError(`${fileDamageText(this.#directory, name, problem)}. ${advice}`);
         },

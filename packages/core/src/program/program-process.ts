@@ -7,7 +7,7 @@ import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 const PARENT_CHECK_INTERVAL_MS = 500;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/** Text to print, in pieces of any length. */
+/** Text to print, in chunks of any length. */
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
@@ -51,8 +51,8 @@ export function stopWithNpx(stopping: AbortController): void {
 
 /** Prints at the pace of the reader, so that a long text does not pile up in memory. */
 export async function print(text: ProgramText): Promise<void> {
-  for await (const piece of text) {
-    if (!process.stdout.write(piece)) {
+  for await (const chunk of text) {
+    if (!process.stdout.write(chunk)) {
       await once(process.stdout, 'drain');
     }
   }

@@ -50,7 +50,8 @@ const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => stri
   },
   CLIENT_TIMEOUTS: {
     text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,
-    advice: 'If the program still runs, it blocks its event loop or the machine swaps. Split long work into pieces.',
+    advice:
+      'If the program still runs, it blocks its event loop or the machine swaps. Split long work into short steps.',
   },
   LOSS_GAP_FILLS: {
     text: (count) => `Unreliable streams have skipped ${countText(count, 'gap')}.`,

@@ -132,8 +132,8 @@ export class ToolHarness {
 
 async function collected(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
   let all = '';
-  for await (const piece of text) {
-    all += piece;
+  for await (const chunk of text) {
+    all += chunk;
   }
   return all;
 }

@@ -198,9 +198,9 @@ describe('a body', () => {
   it('of any length is printed completely, in chunks', () => {
     const buffer = AtomicBuffer.allocate(200_000);
     buffer.setMemory(0, 200_000, 0x41);
-    const pieces = [...bodyText(buffer, 1, 150_000, 'ascii')];
-    expect(pieces.length).toBeGreaterThan(1);
-    expect(pieces.join('')).toBe('A'.repeat(150_000));
+    const chunks = [...bodyText(buffer, 1, 150_000, 'ascii')];
+    expect(chunks.length).toBeGreaterThan(1);
+    expect(chunks.join('')).toBe('A'.repeat(150_000));
     expect([...bodyText(buffer, 0, 150_000, 'hex')].join('')).toHaveLength(300_000);
     expect([...bodyText(buffer, 0, 0, 'hex')]).toEqual([]);
   });

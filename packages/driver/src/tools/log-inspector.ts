@@ -138,13 +138,13 @@ function headerInfo(header: DataHeaderFlyweight): object {
   };
 }
 
-// Formats message bodies as hexadecimal digits or characters. Works in pieces, because a body can exceed the maximum
+// Formats message bodies as hexadecimal digits or characters. Works in chunks, because a body can exceed the maximum
 // length of a string. Pure.
 
 /** Format of message bodies. */
 export type BodyFormat = 'hex' | 'ascii';
 
-const PIECE_LENGTH = 64 * 1024;
+const CHUNK_LENGTH = 64 * 1024;
 const ASCII_END = 0x80;
 const ESCAPE = /(?![\n\t])\p{Cc}/gu;
 
@@ -159,12 +159,12 @@ export function* bodyText(
   format: BodyFormat,
   visible = false,
 ): Generator<string> {
-  for (let at = offset; at < offset + length; at += PIECE_LENGTH) {
-    const piece = bytes.subarray(at, Math.min(at + PIECE_LENGTH, offset + length));
+  for (let at = offset; at < offset + length; at += CHUNK_LENGTH) {
+    const chunk = bytes.subarray(at, Math.min(at + CHUNK_LENGTH, offset + length));
     if (format === 'hex') {
-      yield Buffer.from(piece).toString('hex').toUpperCase();
+      yield Buffer.from(chunk).toString('hex').toUpperCase();
     } else {
-      const text = Buffer.from(piece.map((byte) => (byte < ASCII_END ? byte : 0))).toString('latin1');
+      const text = Buffer.from(chunk.map((byte) => (byte < ASCII_END ? byte : 0))).toString('latin1');
       yield visible ? text.replace(ESCAPE, '.') : text;
     }
   }

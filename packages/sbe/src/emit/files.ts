@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts emitted pieces into files, with the imports that their text needs. */
+/** Puts emitted snippets into files, with the imports that their text needs. */
 import type { Definition, Message, Named, Schema } from '../model/model.ts';
 import { kebab } from '../model/names.ts';
 import { format } from './format.ts';
@@ -70,10 +70,10 @@ const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
 /** The file of an enumeration, set, composite or message. */
 export function emitDefinition(definition: Definition, others: readonly Definition[], target: Target): EmittedFile {
-  return file(definition, piecesOf(definition), others, target);
+  return file(definition, snippetsOf(definition), others, target);
 }
 
-function piecesOf(definition: Definition): string[][] {
+function snippetsOf(definition: Definition): string[][] {
   switch (definition.kind) {
     case 'sbe-enum':
       return emitEnumeration(definition);
@@ -97,8 +97,8 @@ export function emitIndex(files: readonly EmittedFile[], heading: string, extens
   return { name: 'index.ts', text: `${heading}\n${modules.map((name) => `export * from './${name}';`).join('\n')}\n` };
 }
 
-function file(own: Named, pieces: readonly string[][], others: readonly Definition[], target: Target): EmittedFile {
-  const code = pieces.map((piece) => piece.join('\n')).join('\n\n');
+function file(own: Named, snippets: readonly string[][], others: readonly Definition[], target: Target): EmittedFile {
+  const code = snippets.map((snippet) => snippet.join('\n')).join('\n\n');
   const used = new Set(code.replace(COMMENT_OR_STRING, '').match(REFERENCE));
   const offers: [module: string, names: readonly string[]][] = [
     [target.bufferModule, ['type AtomicBuffer']],

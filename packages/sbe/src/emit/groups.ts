@@ -21,7 +21,7 @@ import { body, documented, getter, joined } from './source-text.ts';
 const MAX_COUNT = 2 ** 31 - 1;
 
 /**
- * The top-level pieces of a group: first those of the groups inside it, then its own.
+ * The top-level snippets of a group: first those of the groups inside it, then its own.
  *
  * @param around scope of the message or group that the group belongs to.
  * @param outerTail bytes of what follows the group in the message while nothing is set.

@@ -22,7 +22,7 @@ import { body, joined } from './source-text.ts';
 
 const INSPECT = "[Symbol.for('nodejs.util.inspect.custom')](): string";
 
-/** The top-level pieces of a message. */
+/** The top-level snippets of a message. */
 export function emitMessage(message: Message): string[][] {
   const { schema, name } = message;
   const scope: Scope = { schema, name, emptyTail: 'EMPTY_TAIL', outerTail: [] };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Pieces of TypeScript source, as lines. The formatter indents them. */
+/** Snippets of TypeScript source, as lines. The formatter indents them. */
 
 /** The lines with a one-line docstring above them; without one if `doc` is empty. */
 export function documented(doc: string, lines: readonly string[]): string[] {

@@ -9,40 +9,40 @@ import { decodeAll, encode } from '@aeron/services/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
-/** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
-const PIECE_LENGTH = 1024;
+/** The container writes 64 chunks in a duty cycle. Entries of the log wait for that long. */
+const CHUNK_LENGTH = 1024;
 /** Fits a message of the shortest term. */
-const MAX_PIECE_LENGTH = 8000;
+const MAX_CHUNK_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
 export type SectionName = readonly [kind: string, detail?: string | number, owners?: readonly string[]];
 /** The rows must not change any more. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
-export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
+export type Chunks = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
 export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 
 /**
  * Encodes the rows as the result is read. The values are: the format, for each section that has rows
- * `{ section: name }` and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a
+ * `{ section: name }` and its rows as `[key, value]`, and nil. The first byte of a chunk tells whether it ends with a
  * whole value.
  */
 export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
-  const piece = new Uint8Array(MAX_PIECE_LENGTH);
+  const chunk = new Uint8Array(MAX_CHUNK_LENGTH);
   let length = 0;
   for (const record of recordsOf(sections)) {
     let bytes = encode(record);
-    if (length + bytes.length > piece.length) {
+    if (length + bytes.length > chunk.length) {
       // A copy, because the service uses the encoder while this waits.
-      bytes = Buffer.concat([piece.subarray(0, length), bytes]);
-      for (length = 0; bytes.length > piece.length; bytes = bytes.subarray(piece.length)) {
-        yield Buffer.concat([CONTINUED, bytes.subarray(0, piece.length)]);
+      bytes = Buffer.concat([chunk.subarray(0, length), bytes]);
+      for (length = 0; bytes.length > chunk.length; bytes = bytes.subarray(chunk.length)) {
+        yield Buffer.concat([CONTINUED, bytes.subarray(0, chunk.length)]);
       }
     }
-    piece.set(bytes, length);
+    chunk.set(bytes, length);
     length += bytes.length;
-    if (length >= PIECE_LENGTH || record === null) {
-      yield Buffer.concat([COMPLETE, piece.subarray(0, length)]);
+    if (length >= CHUNK_LENGTH || record === null) {
+      yield Buffer.concat([COMPLETE, chunk.subarray(0, length)]);
       length = 0;
     }
   }
@@ -64,8 +64,8 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
 }
 
 /** The snapshot of another release is not damaged, so nothing may repair or replace it. */
-function refuseFormat(firstPiece: Uint8Array): never {
-  const [, format] = ANY_FORMAT.exec(Buffer.from(firstPiece).toString('latin1')) ?? [];
+function refuseFormat(firstChunk: Uint8Array): never {
+  const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
     throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
   }
@@ -81,16 +81,16 @@ function refuseFormat(firstPiece: Uint8Array): never {
  * has the format of another release.
  */
 export async function readSections(
-  pieces: Pieces,
+  chunks: Chunks,
   loaderOf: (name: SectionName) => RowLoader<never, never>,
 ): Promise<void> {
   const start = Buffer.concat([encode(FORMAT)]);
   const parts: Uint8Array[] = [];
   let load: RowLoader<never, never> | undefined;
-  let pieceCount = 0;
+  let chunkCount = 0;
   let isComplete = false;
-  for await (const { data } of pieces) {
-    if (pieceCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
+  for await (const { data } of chunks) {
+    if (chunkCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
       refuseFormat(data);
     }
     parts.push(Buffer.from(data.subarray(1)));
@@ -104,6 +104,6 @@ export async function readSections(
     }
   }
   if (!isComplete) {
-    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot of the typed service ends early: pieceCount=${pieceCount}`);
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot of the typed service ends early: chunkCount=${chunkCount}`);
   }
 }

@@ -27,7 +27,7 @@ import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
 import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
 import {
-  type Pieces,
+  type Chunks,
   type RowLoader,
   readSections,
   type Section,
@@ -144,13 +144,13 @@ export class ServiceState {
   }
 
   /**
-   * Adds each row as its piece arrives, so that no step grows with the state.
+   * Adds each row as its chunk arrives, so that no step grows with the state.
    *
    * @param rulesOf is called when the scalars have been read, unless no version has begun.
    */
-  load(pieces: Pieces, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
+  load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
-    return readSections(pieces, (name) => {
+    return readSections(chunks, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
         rules = this.scalars.version === 0 ? NO_RULES : withLimitsInForce(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
@@ -194,7 +194,7 @@ export class ServiceState {
         };
       case 'timers':
         return (timerId, [name, given]: StoredTimer) => {
-          // The copy also detaches bytes from the piece of the snapshot.
+          // The copy also detaches bytes from the chunk of the snapshot.
           const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
           this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapLength);
         };

@@ -46,9 +46,9 @@ function commit(state: ServiceState, change: () => unknown): void {
   state.tables.commit();
 }
 
-async function load(pieces: Iterable<Uint8Array>, files?: Map<string, Buffer>): Promise<ServiceState> {
+async function load(chunks: Iterable<Uint8Array>, files?: Map<string, Buffer>): Promise<ServiceState> {
   async function* messages() {
-    for (const data of pieces) {
+    for (const data of chunks) {
       yield { data };
     }
   }
@@ -245,7 +245,7 @@ describe('a snapshot', () => {
   it('holds the state of its beginning, whatever changes while it is written', async () => {
     const files = new Map<string, Buffer>();
     const state = filled(files);
-    const pieces: Uint8Array[] = [];
+    const chunks: Uint8Array[] = [];
     const snapshot = state.snapshot();
     for (const consumer of state.topics.get('t').consumers.values()) {
       consumer.offset++;
@@ -254,17 +254,17 @@ describe('a snapshot', () => {
       }
     }
     publish(state, 10);
-    for (const piece of snapshot) {
-      pieces.push(piece);
+    for (const chunk of snapshot) {
+      chunks.push(chunk);
       commit(state, () => {
-        rowsOf(state).delete(`key ${500 - pieces.length}`);
-        rowsOf(state).set('key 450', pieces.length);
+        rowsOf(state).delete(`key ${500 - chunks.length}`);
+        rowsOf(state).set('key 450', chunks.length);
       });
       publish(state, 2); // uses the encoder
       state.clients.onCommand(7, 'shop', 42, 5, 0);
     }
-    const loaded = await load(pieces, files);
-    expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
+    const loaded = await load(chunks, files);
+    expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(8192);
     expect([...rowsOf(loaded)]).toEqual([...rowsOf(filled())]);
     expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // As counting-service.mjs, but the number is in a file. The snapshot has it too, for the reference's CountingService.
-import { PIECE_HEADER_LENGTH } from '@aeron/cluster';
+import { FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster';
 
-const PIECE_LENGTH = PIECE_HEADER_LENGTH + 1;
+const BLOCK_LENGTH = FILE_BLOCK_HEADER_LENGTH + 1;
 
 export function createService() {
   let files;
@@ -16,11 +16,11 @@ export function createService() {
     onSessionMessage(session, _timestamp, buffer, offset, length) {
       files.append('journal', Uint8Array.of(1));
       let count = 0;
-      for (let position = 0; position < files.length('journal'); position += PIECE_LENGTH) {
+      for (let position = 0; position < files.length('journal'); position += BLOCK_LENGTH) {
         count += files.read('journal', position)[0];
       }
       session?.send(`${count}:${buffer.getAscii(offset, length)}`);
     },
-    onTakeSnapshot: () => [String(files.length('journal') / PIECE_LENGTH)],
+    onTakeSnapshot: () => [String(files.length('journal') / BLOCK_LENGTH)],
   };
 }

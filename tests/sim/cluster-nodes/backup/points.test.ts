@@ -80,12 +80,12 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     const young = await new Vault(restored).backUp();
     expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different incarnations .* --point 1 or --point 3/);
     expect(backupFileSources(vault.files, BACKUP).map(({ label }) => label.at(-1))).toEqual(['4', '2']);
-    for (const [{ pointId, lengths }, pieceCount] of [
+    for (const [{ pointId, lengths }, blockCount] of [
       [old, 2],
       [young, 3],
     ] as const) {
       await vault.expectRestore({ pointId }, lengths);
-      expect(site.leader.service.cluster?.files.scan('a', 0, 400)).toHaveLength(pieceCount);
+      expect(site.leader.service.cluster?.files.scan('a', 0, 400)).toHaveLength(blockCount);
     }
   }));
 
@@ -138,7 +138,7 @@ it('a run goes on from a newer snapshot if the member deletes what it is copying
     await vault.expectRestore({}, lengths);
   }));
 
-it('a run finds the leader, takes each piece from a member that has it, and takes no uncommitted log', () =>
+it('a run finds the leader, takes each block from a member that has it, and takes no uncommitted log', () =>
   inVault({ nodes: 3 }, async (vault, site) => {
     const { cluster, followers, leader } = site;
     const backUpFrom = (directory: string, id: number) =>

@@ -167,7 +167,7 @@ export const readFileRequest = message(
   SESSION,
   {
     position: i64.at(16),
-    length: i32.at(24).about('At most 512 KiB. 0 reports that the piece at the position is damaged.'),
+    length: i32.at(24).about('At most 512 KiB. 0 reports that the block at the position is damaged.'),
     clusterId: i32.at(28),
     serviceId: i32.at(32),
     fileName: ascii.about('As in the directory of the service.'),

@@ -164,8 +164,8 @@ export const rewriteRequest = message(
   cluster,
   1178,
   'RewriteRequest',
-  { end: i64.at(0).about('Of the last damaged piece.'), serviceId: SENDER.at(8), name: ascii.about('Of the file.') },
-  { doc: 'No other member has delivered a damaged piece. The member restarts if its log can write it again.' },
+  { end: i64.at(0).about('Of the last damaged block.'), serviceId: SENDER.at(8), name: ascii.about('Of the file.') },
+  { doc: 'No other member has delivered a damaged block. The member restarts if its log can write it again.' },
 );
 
 export const rewriteRefusal = message(

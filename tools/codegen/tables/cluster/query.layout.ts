@@ -76,7 +76,7 @@ export const readerQuery = message(
   {
     clusterSessionId: i64.at(0),
     timeMs: i64.at(8).about('The arrival of the query, by the clock of StandbyMark.'),
-    isLast: boolean32.at(16).about('A long query comes in pieces, with no other query between them.'),
+    isLast: boolean32.at(16).about('A long query comes in chunks, with no other query between them.'),
     queryId: QUERY_ID.at(20),
     payload: varBytes,
   },
@@ -136,7 +136,7 @@ export const validationRequest = message(
     clusterSessionId: i64.at(0),
     logPosition: i64.at(8).about('As in SessionQuery.'),
     queryId: QUERY_ID.at(16),
-    isLast: boolean32.at(24).about('A long message comes in pieces.'),
+    isLast: boolean32.at(24).about('A long message comes in chunks.'),
     isDiskFull: boolean32.at(28).about('No majority has its storage reserve.'),
     payload: varBytes,
   },

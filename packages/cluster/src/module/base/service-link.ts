@@ -29,7 +29,7 @@ const FRAGMENT_LIMIT = 25;
  * A block of this length fits a message even at the shortest term length. Queries of readers leave about this much of
  * the stream free, so that a standby can always tell its services to join the log of the next leader.
  */
-const PIECE_LENGTH = 4096;
+const CHUNK_LENGTH = 4096;
 
 export type ServiceRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
@@ -182,13 +182,13 @@ export class ServiceLink {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
 
-  /** Like `sendQuery`. A long message goes in pieces. */
+  /** Like `sendQuery`. A long message goes in chunks. */
   sendValidation(request: Omit<ValidationRequestFields, 'isLast'>): boolean {
-    if (request.payload.length <= PIECE_LENGTH || !this.isFlushed) {
+    if (request.payload.length <= CHUNK_LENGTH || !this.isFlushed) {
       return this.isFlushed && this.send('ValidationRequest', { ...request, isLast: true });
     }
-    for (const piece of piecesOf(request.payload)) {
-      this.post('ValidationRequest', { ...request, ...piece });
+    for (const chunk of chunksOf(request.payload)) {
+      this.post('ValidationRequest', { ...request, ...chunk });
     }
     return true;
   }
@@ -204,19 +204,19 @@ export class ServiceLink {
   }
 
   get #hasRoomForReader(): boolean {
-    return this.isFlushed && this.#publication.availableWindow >= 2 * PIECE_LENGTH;
+    return this.isFlushed && this.#publication.availableWindow >= 2 * CHUNK_LENGTH;
   }
 
-  /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in pieces. */
+  /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in chunks. */
   sendReaderQuery(query: Omit<ReaderQueryFields, 'isLast'>): boolean {
-    if (query.payload.length <= PIECE_LENGTH) {
+    if (query.payload.length <= CHUNK_LENGTH) {
       return this.sendForReader('ReaderQuery', { ...query, isLast: true });
     }
     if (!this.#hasRoomForReader) {
       return false;
     }
-    for (const piece of piecesOf(query.payload)) {
-      this.post('ReaderQuery', { ...query, ...piece });
+    for (const chunk of chunksOf(query.payload)) {
+      this.post('ReaderQuery', { ...query, ...chunk });
     }
     return true;
   }
@@ -251,9 +251,9 @@ export class ServiceLink {
   }
 }
 
-function* piecesOf(bytes: Uint8Array): Generator<{ readonly payload: Uint8Array; readonly isLast: boolean }> {
-  for (let start = 0; start < bytes.length; start += PIECE_LENGTH) {
-    yield { payload: copyOf(bytes, start, PIECE_LENGTH), isLast: start + PIECE_LENGTH >= bytes.length };
+function* chunksOf(bytes: Uint8Array): Generator<{ readonly payload: Uint8Array; readonly isLast: boolean }> {
+  for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
+    yield { payload: copyOf(bytes, start, CHUNK_LENGTH), isLast: start + CHUNK_LENGTH >= bytes.length };
   }
 }
 

@@ -51,7 +51,7 @@ interface Disk {
 export interface InspectedDisk extends DiskInfo {
   /** What the newest intact snapshots name. Such a file is whole, unless it is short or marked as unverified. */
   readonly intactFiles: FileLists;
-  /** Set if only pieces that the services need keep a newer set of snapshots from being the base. */
+  /** Set if only blocks that the services need keep a newer set of snapshots from being the base. */
   readonly lackingFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
 }
 

@@ -67,7 +67,7 @@ export class FileRepair {
   }
 
   /**
-   * The member goes on without pieces only if its services can, and if the first member has twice shown that it lacks
+   * The member goes on without blocks only if its services can, and if the first member has twice shown that it lacks
    * them too. Once is not enough, because its retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots. @throws as `copy`.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The last source for damaged pieces is the member's own log: a start cuts the files back to its snapshots, and the
+ * The last source for damaged blocks is the member's own log: a start cuts the files back to its snapshots, and the
  * replay writes the rest again. See ADR 261.
  */
 import type { Task } from '@aeron/core/internal';

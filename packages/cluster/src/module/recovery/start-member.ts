@@ -226,7 +226,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: Ins
   try {
     const { incomplete } = yield* new FileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
     if (incomplete[0] !== undefined) {
-      const text = `${incompleteText(incomplete[0])}; the log before them writes damaged pieces again`;
+      const text = `${incompleteText(incomplete[0])}; the log before them writes damaged blocks again`;
       const positions = yield* snapshotsInTheWay(disk, log, incomplete);
       invalidateSnapshots(
         disk,

@@ -101,7 +101,7 @@ export class ReadFileRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** At most 512 KiB. 0 reports that the piece at the position is damaged. */
+  /** At most 512 KiB. 0 reports that the block at the position is damaged. */
   get length(): number {
     return this.buffer.getInt32(this.offset + 24);
   }

@@ -86,7 +86,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  /** A long query comes in pieces, with no other query between them. */
+  /** A long query comes in chunks, with no other query between them. */
   get isLast(): boolean {
     return this.buffer.getInt32(this.offset + 16) === 1;
   }

@@ -27,7 +27,7 @@ export interface RewriteRequestFields {
 }
 
 /**
- * No other member has delivered a damaged piece. The member restarts if its log can write it again.
+ * No other member has delivered a damaged block. The member restarts if its log can write it again.
  *
  * @source aeron-cluster-codecs.xml template 1178
  */
@@ -67,7 +67,7 @@ export class RewriteRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  /** Of the last damaged piece. */
+  /** Of the last damaged block. */
   get end(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }

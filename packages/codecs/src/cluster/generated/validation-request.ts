@@ -98,7 +98,7 @@ export class ValidationRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
   }
 
-  /** A long message comes in pieces. */
+  /** A long message comes in chunks. */
   get isLast(): boolean {
     return this.buffer.getInt32(this.offset + 24) === 1;
   }

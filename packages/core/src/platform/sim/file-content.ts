@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a simulated file, in consecutive pieces. A mapped piece is pinned: it keeps its ArrayBuffer, so that all
- * mappings, reads and writes of the same bytes use the same memory. The zeros behind the last piece take no memory:
- * most of a segment file is never written.
+ * The bytes of a simulated file, in consecutive extents. A mapped extent is pinned: it keeps its ArrayBuffer, so that
+ * all mappings, reads and writes of the same bytes use the same memory. The zeros behind the last extent take no
+ * memory: most of a segment file is never written.
  */
 import type { MemoryPool } from './memory.ts';
 
-interface Piece {
+interface Extent {
   readonly start: number;
   bytes: Uint8Array;
   pins: number;
@@ -21,7 +21,7 @@ export interface PinnedRange {
 
 /** Only the bytes. Disk space, durability and names are handled elsewhere. */
 export class FileContent {
-  #pieces: Piece[] = [];
+  #extents: Extent[] = [];
   #length = 0;
 
   get length(): number {
@@ -29,7 +29,7 @@ export class FileContent {
   }
 
   get #capacity(): number {
-    const last = this.#pieces.at(-1);
+    const last = this.#extents.at(-1);
     return last === undefined ? 0 : last.start + last.bytes.length;
   }
 
@@ -43,9 +43,9 @@ export class FileContent {
     return Math.max(0, end - position);
   }
 
-  /** @returns the bytes without a copy; undefined unless one piece has them all. */
+  /** @returns the bytes without a copy; undefined unless one extent has them all. */
   view(position: number, length: number): Uint8Array | undefined {
-    for (const { start, bytes } of this.#pieces) {
+    for (const { start, bytes } of this.#extents) {
       if (position >= start && position + length <= Math.min(start + bytes.length, this.#length)) {
         return bytes.subarray(position - start, position - start + length);
       }
@@ -66,7 +66,7 @@ export class FileContent {
   resize(length: number): void {
     if (length < this.#length) {
       this.#forEachPart(length, this.#length, (bytes) => bytes.fill(0));
-      this.#pieces = this.#pieces.filter((piece) => piece.start < length);
+      this.#extents = this.#extents.filter((extent) => extent.start < length);
     }
     this.#length = length;
   }
@@ -74,27 +74,27 @@ export class FileContent {
   /**
    * Pins a range inside of the file.
    *
-   * @returns undefined if it crosses the border of a pinned piece, because ArrayBuffers can't overlap.
+   * @returns undefined if it crosses the border of a pinned extent, because ArrayBuffers can't overlap.
    */
   pin(offset: number, length: number, memory?: MemoryPool): PinnedRange | undefined {
     const end = offset + length;
-    if (memory !== undefined && this.#pieces.length === 0) {
-      this.#pieces.push({ start: 0, bytes: memory.take(this.#length), pins: 0 });
+    if (memory !== undefined && this.#extents.length === 0) {
+      this.#extents.push({ start: 0, bytes: memory.take(this.#length), pins: 0 });
     }
     this.#reserve(this.#length);
-    const parts = this.#pieces.filter((piece) => piece.start < end && piece.start + piece.bytes.length > offset);
-    let piece = parts[0];
-    if (piece === undefined) {
+    const parts = this.#extents.filter((extent) => extent.start < end && extent.start + extent.bytes.length > offset);
+    let extent = parts[0];
+    if (extent === undefined) {
       return undefined;
     }
-    const isInside = parts.length === 1 && piece.pins > 0;
+    const isInside = parts.length === 1 && extent.pins > 0;
     if (!isInside) {
       if (parts.some(({ pins }) => pins > 0)) {
         return undefined;
       }
-      piece = this.#merge(parts);
+      extent = this.#merge(parts);
     }
-    const pinned = piece;
+    const pinned = extent;
     pinned.pins++;
     return {
       memory: pinned.bytes.buffer as ArrayBuffer,
@@ -105,10 +105,10 @@ export class FileContent {
     };
   }
 
-  /** Merges adjacent pieces into one without spare room. */
-  #merge(parts: readonly Piece[]): Piece {
-    const first = parts[0] as Piece;
-    const last = parts[parts.length - 1] as Piece;
+  /** Merges adjacent extents into one without spare room. */
+  #merge(parts: readonly Extent[]): Extent {
+    const first = parts[0] as Extent;
+    const last = parts[parts.length - 1] as Extent;
     const end = Math.min(last.start + last.bytes.length, this.#length);
     let bytes = first.bytes;
     if (parts.length > 1 || bytes.length !== end - first.start) {
@@ -117,19 +117,19 @@ export class FileContent {
         bytes.set(part.bytes.subarray(0, end - part.start), part.start - first.start);
       }
     }
-    const merged: Piece = { start: first.start, bytes, pins: 0 };
-    this.#pieces.splice(this.#pieces.indexOf(first), parts.length, merged);
+    const merged: Extent = { start: first.start, bytes, pins: 0 };
+    this.#extents.splice(this.#extents.indexOf(first), parts.length, merged);
     return merged;
   }
 
   #reserve(length: number): void {
-    const last = this.#pieces.at(-1);
+    const last = this.#extents.at(-1);
     const capacity = this.#capacity;
     if (length <= capacity) {
       return;
     }
     if (last === undefined || last.pins > 0) {
-      this.#pieces.push({ start: capacity, bytes: new Uint8Array(length - capacity), pins: 0 });
+      this.#extents.push({ start: capacity, bytes: new Uint8Array(length - capacity), pins: 0 });
       return;
     }
     // Doubling the length avoids a copy for each append.
@@ -139,11 +139,11 @@ export class FileContent {
   }
 
   #forEachPart(start: number, end: number, visit: (bytes: Uint8Array, position: number) => void): void {
-    for (const piece of this.#pieces) {
-      const from = Math.max(start, piece.start);
-      const to = Math.min(end, piece.start + piece.bytes.length);
+    for (const extent of this.#extents) {
+      const from = Math.max(start, extent.start);
+      const to = Math.min(end, extent.start + extent.bytes.length);
       if (from < to) {
-        visit(piece.bytes.subarray(from - piece.start, to - piece.start), from);
+        visit(extent.bytes.subarray(from - extent.start, to - extent.start), from);
       }
     }
   }

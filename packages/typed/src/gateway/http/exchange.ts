@@ -12,7 +12,7 @@ export const JSON_TYPE = 'application/json';
 export const STREAM_TYPE = 'text/event-stream';
 /** An answer up to this length is never refused, so that a caller at its limit still learns what has happened. */
 const FREE_LENGTH = 4096;
-/** What a piece of a body takes in memory besides its bytes. */
+/** What a chunk of a body takes in memory besides its bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
 

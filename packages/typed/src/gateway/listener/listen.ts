@@ -60,7 +60,7 @@ const WEB_SOCKET_OPTIONS = {
   perMessageDeflate: false,
   autoPong: false,
   maxPayload: MAX_FRAME_LENGTH,
-  // Each piece costs far more memory than its bytes.
+  // Each chunk costs far more memory than its bytes.
   maxFragments: 256,
   maxBufferedChunks: 2048,
   handleProtocols: () => GATEWAY_PROTOCOL,

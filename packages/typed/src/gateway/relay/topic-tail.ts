@@ -4,9 +4,9 @@
 import { type Place, type ReadResult, RUN_LENGTH, type Run, recordEndOf } from '@aeron/services/internal';
 
 /** What an answer takes on the heap besides its runs. */
-const PIECE_OVERHEAD_LENGTH = 512;
+const CHUNK_OVERHEAD_LENGTH = 512;
 
-interface Piece extends ReadResult {
+interface Chunk extends ReadResult {
   readonly length: number;
   readonly fetchedMs: number;
 }
@@ -15,7 +15,7 @@ export class TopicTail {
   end: Place;
   /** The memory that it takes, in bytes. */
   length = 0;
-  readonly #pieces: Piece[] = [];
+  readonly #chunks: Chunk[] = [];
 
   constructor(end: Place) {
     this.end = end;
@@ -23,20 +23,20 @@ export class TopicTail {
 
   /** @param result must begin at `end`. */
   add(result: ReadResult, nowMs: number): void {
-    const length = result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, PIECE_OVERHEAD_LENGTH);
-    this.#pieces.push({ ...result, length, fetchedMs: nowMs });
+    const length = result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, CHUNK_OVERHEAD_LENGTH);
+    this.#chunks.push({ ...result, length, fetchedMs: nowMs });
     this.length += length;
     this.end = result.next;
   }
 
   /** Forgets the oldest answers, until the rest is within both bounds. */
   trim(maxLength: number, oldestMs: number): void {
-    for (let [first] = this.#pieces; first !== undefined; [first] = this.#pieces) {
+    for (let [first] = this.#chunks; first !== undefined; [first] = this.#chunks) {
       if (this.length <= maxLength && first.fetchedMs >= oldestMs) {
         return;
       }
       this.length -= first.length;
-      this.#pieces.shift();
+      this.#chunks.shift();
     }
   }
 
@@ -46,7 +46,7 @@ export class TopicTail {
    * @returns undefined if the tail begins after that place.
    */
   read(start: Place, maxLength: number): ReadResult | undefined {
-    const firstIndex = this.#pieces.findLastIndex((piece) => piece.start.offset <= start.offset);
+    const firstIndex = this.#chunks.findLastIndex((chunk) => chunk.start.offset <= start.offset);
     if (firstIndex < 0) {
       return undefined;
     }
@@ -68,8 +68,8 @@ export class TopicTail {
   }
 
   *#runsFrom(firstIndex: number): Generator<Run> {
-    for (let index = firstIndex; index < this.#pieces.length; index++) {
-      yield* this.#pieces[index]?.runs ?? [];
+    for (let index = firstIndex; index < this.#chunks.length; index++) {
+      yield* this.#chunks[index]?.runs ?? [];
     }
   }
 }

@@ -151,9 +151,9 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
   const damage: Damage[] = [];
   let nextOffset = Math.max(firstOffset, log.segments[0]?.firstOffset ?? log.nextOffset);
   while (nextOffset < log.nextOffset && reader.readLength < MAX_READ_LENGTH && damage.length < MAX_DAMAGE_COUNT) {
-    const block = reader.verifyBlockAt(nextOffset);
-    damage.push(...block.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
-    nextOffset = block.nextOffset;
+    const span = reader.verifySpanAt(nextOffset);
+    damage.push(...span.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
+    nextOffset = span.nextOffset;
   }
   // A damaged index has no offsets, so the next step could not begin with it.
   const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;

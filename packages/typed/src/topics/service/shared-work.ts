@@ -14,17 +14,17 @@ import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
 import { INDEX_ROW_LENGTH, type MessageIndex } from '../store/message-index.ts';
 import { NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
-import { BLOCK_LENGTH } from '../store/segment-format.ts';
+import { SPAN_LENGTH } from '../store/segment-format.ts';
 import { type DeadLetters, inheritedAgeOf, type RootTopic, type SharedConsumer, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The work of looking at one message, and of reading a block. One entry stops at the limit. */
+/** The work of looking at one message, and of reading a span. One entry stops at the limit. */
 const MESSAGE_WORK = 16;
-const BLOCK_WORK = 4096;
-const WORK_LIMIT = 128 * BLOCK_WORK;
+const SPAN_WORK = 4096;
+const WORK_LIMIT = 128 * SPAN_WORK;
 /**
  * Letters that fail again may exceed a full quota by this factor, or one of them would keep all from being freed.
  */
@@ -118,8 +118,8 @@ export class SharedWork implements Supply {
   readonly #workEnd: number;
   readonly #deadLetterDiskLength: number;
   #source: Source;
-  /** The blocks for one message of the topic, if all had the same length. */
-  readonly #blockRatio: number;
+  /** The spans for one message of the topic, if all had the same length. */
+  readonly #spanRatio: number;
 
   /** @param workFraction the part of one entry's work that this consumer gets. */
   constructor(
@@ -138,7 +138,7 @@ export class SharedWork implements Supply {
     this.#workEnd = state.work.total + Math.floor(workFraction * WORK_LIMIT);
     this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
     this.#source = sourceOf(consumer);
-    this.#blockRatio = blockRatioOf(dead.root);
+    this.#spanRatio = spanRatioOf(dead.root);
   }
 
   get #circumstances(): Circumstances {
@@ -297,8 +297,8 @@ export class SharedWork implements Supply {
     return false;
   }
 
-  blockOf(offset: number, isSentBack: boolean): number {
-    return isSentBack ? -1 - Math.floor(offset * blockRatioOf(this.#dead)) : Math.floor(offset * this.#blockRatio);
+  spanOf(offset: number, isSentBack: boolean): number {
+    return isSentBack ? -1 - Math.floor(offset * spanRatioOf(this.#dead)) : Math.floor(offset * this.#spanRatio);
   }
 
   mayGoOn(): boolean {
@@ -310,11 +310,11 @@ export class SharedWork implements Supply {
     return this.#topics.nextToken(this.nowMs);
   }
 
-  onLease({ number, instance, ids, untilMs }: Lease, blockCount: number): void {
+  onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
     // The members can't compare the answer, because only the leader has it.
     scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
-    this.#work.total += BLOCK_WORK * blockCount;
+    this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
   }
 
@@ -412,6 +412,6 @@ export class SharedWork implements Supply {
   }
 }
 
-function blockRatioOf({ log }: Topic): number {
-  return log.length / Math.max(1, log.nextOffset - (log.segments[0]?.firstOffset ?? 0)) / BLOCK_LENGTH;
+function spanRatioOf({ log }: Topic): number {
+  return log.length / Math.max(1, log.nextOffset - (log.segments[0]?.firstOffset ?? 0)) / SPAN_LENGTH;
 }

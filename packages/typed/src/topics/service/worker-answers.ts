@@ -193,7 +193,7 @@ function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean
   }
 }
 
-/** Copies neighbouring records in one piece. */
+/** Copies neighbouring records in one step. */
 class RecordList {
   readonly #parts: Buffer[] = [];
   #batch: Batch | undefined;

@@ -39,7 +39,7 @@ function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) 
       return row;
     },
     keeps: () => true,
-    blockOf: (offset) => Math.floor(offset / 1000),
+    spanOf: (offset) => Math.floor(offset / 1000),
     mayGoOn: () => true,
     nextLease: () => ++lastLease,
     onLease: () => undefined,
@@ -472,7 +472,7 @@ describe('a hand-out', () => {
     expect(turns).toEqual([5, 20, 6, 21]);
   });
 
-  it('bounds the bytes and the blocks of a lease, but gives any message alone', () => {
+  it('bounds the bytes and the spans of a lease, but gives any message alone', () => {
     const scattered = range(60).map((index) => ({ offset: 1000 * index + 1000 }));
     const { take } = start([{ length: 5000 }, { length: 468 }, { length: 468 }, {}, ...scattered]);
     const counts = [1000, 1000, 1e6].map((maxLength) => take(1, { maxLength, concurrency: 100 }).ids.length);

@@ -12,8 +12,8 @@ import { type Instance, type Lease, roomOf } from './workers.ts';
 
 /** Retries wait while so many messages wait for their dead letters, because each of those has its error. */
 const MAX_DYING_COUNT = 1000;
-/** The leader reads about this many blocks for one lease. */
-const MAX_BLOCK_COUNT = 48;
+/** The leader reads about this many spans for one lease. */
+const MAX_SPAN_COUNT = 48;
 
 /** What a hand-out needs from the topic. */
 export interface Supply {
@@ -25,11 +25,11 @@ export interface Supply {
   /** @returns whether the message is still stored. If it is not, it has been ended. */
   keeps(row: number): boolean;
   /** The same number for the messages that the leader will probably read together. */
-  blockOf(offset: number, isSentBack: boolean): number;
+  spanOf(offset: number, isSentBack: boolean): number;
   /** Counts the work for one step. */
   mayGoOn(): boolean;
   nextLease(): number;
-  onLease(lease: Lease, blockCount: number): void;
+  onLease(lease: Lease, spanCount: number): void;
 }
 
 export function handOut(deliveries: Deliveries, supply: Supply): void {
@@ -74,8 +74,8 @@ class Grant {
   readonly #lease: Lease;
   /** These come last in the lease. The leader may not read all of it, and they are scattered over the files. */
   readonly #retryIds: number[] = [];
-  readonly #blocks = new Set<number>();
-  #lastBlock = Number.NaN;
+  readonly #spans = new Set<number>();
+  #lastSpan = Number.NaN;
   #roomCount: number;
   #roomLength: number;
   /** How many more keys it gets. */
@@ -120,7 +120,7 @@ class Grant {
       instance.unreceived = lease;
       workers.addLease(lease);
       workers.review(instance);
-      this.#supply.onLease(lease, this.#blocks.size);
+      this.#supply.onLease(lease, this.#spans.size);
     }
   }
 
@@ -218,9 +218,9 @@ class Grant {
   #give(row: number, placeInRun: number, ids: number[]): boolean {
     const { id, offset, length, mark, reason, flags, place } = this.#deliveries.table.columns;
     const lease = this.#lease;
-    const block = this.#supply.blockOf(offset[row], (flags[row] & IS_SENT_BACK) !== 0);
-    const isFar = block !== this.#lastBlock && this.#blocks.add(block).size > MAX_BLOCK_COUNT;
-    this.#lastBlock = block;
+    const span = this.#supply.spanOf(offset[row], (flags[row] & IS_SENT_BACK) !== 0);
+    const isFar = span !== this.#lastSpan && this.#spans.add(span).size > MAX_SPAN_COUNT;
+    this.#lastSpan = span;
     this.#roomLength -= LEASED_LENGTH + length[row] + (reason[row] !== 0 || mark[row] < 0 ? REPEAT_LENGTH : 0);
     if (isFar || (this.#roomLength < 0 && lease.heldCount > 0)) {
       this.#roomCount = 0;

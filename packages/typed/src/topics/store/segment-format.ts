@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a topic's files. Each batch and each index is one piece of its file, so it has a checksum. See ADR 239.
+ * The bytes of a topic's files. Each batch and each index is one block of its file, so it has a checksum. See ADR 239.
  *
  * ```text
  * segment: batch | batch | … | index, once the segment is complete
  * batch:   f64 first offset | f64 time in ms | u32 count | u32 fingerprint before it | u32 fingerprint after it |
  *          records
- * index:   f64 first offset | f64 time in ms | u32 position | u32 fingerprint before it, for each block
+ * index:   f64 first offset | f64 time in ms | u32 position | u32 fingerprint before it, for each span
  * ```
  *
- * A block is a row of batches that is read as a whole.
+ * A span is a sequence of batches that is read as a whole.
  */
 import { fail } from '@aeron/core/internal';
 import { bufferOf, recordEndOf } from '@aeron/services/internal';
 
 export const BATCH_HEADER_LENGTH = 28;
-export const BLOCK_LENGTH = 64 * 1024;
+export const SPAN_LENGTH = 64 * 1024;
 const INDEX_ENTRY_LENGTH = 24;
 const header = Buffer.alloc(BATCH_HEADER_LENGTH);
 
@@ -76,11 +76,11 @@ export function batchHeaderOf(start: Boundary, count: number, fingerprint: numbe
   return header;
 }
 
-export function blockCountOf(index: Uint8Array): number {
+export function spanCountOf(index: Uint8Array): number {
   return index.length / INDEX_ENTRY_LENGTH;
 }
 
-export function blockStartOf(index: Buffer, at: number): Boundary {
+export function spanStartOf(index: Buffer, at: number): Boundary {
   const entry = at * INDEX_ENTRY_LENGTH;
   return {
     offset: index.readDoubleLE(entry),
@@ -90,9 +90,9 @@ export function blockStartOf(index: Buffer, at: number): Boundary {
   };
 }
 
-/** @returns a longer copy of the index if the batch begins a new block; otherwise the same index. */
+/** @returns a longer copy of the index if the batch begins a new span; otherwise the same index. */
 export function indexWith(index: Uint8Array, batchStart: Boundary): Uint8Array {
-  if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < BLOCK_LENGTH) {
+  if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < SPAN_LENGTH) {
     return index;
   }
   const longer = Buffer.alloc(index.length + INDEX_ENTRY_LENGTH);

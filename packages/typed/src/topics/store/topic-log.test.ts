@@ -12,7 +12,7 @@ import fc from 'fast-check';
 import { memoryFiles } from './fixtures/memory-files.ts';
 import type { Topic } from './topic.ts';
 import { TopicLog } from './topic-log.ts';
-import { BlockCache, TopicReader } from './topic-reader.ts';
+import { SpanCache, TopicReader } from './topic-reader.ts';
 
 const LIMITS = { maxAgeMs: null, maxBytes: 8 * 200_000 };
 const recordOf = (value: Uint8Array, key?: string) =>
@@ -64,10 +64,10 @@ describe('the log of a topic', () => {
   const reloaded = (log: TopicLog, files: Map<string, Buffer>) =>
     new TopicLog(memoryFiles(files), { ...log.scalars }, log.segmentRows());
 
-  const readerOf = (log: TopicLog, files: Map<string, Buffer>, cache = new BlockCache()) =>
+  const readerOf = (log: TopicLog, files: Map<string, Buffer>, cache = new SpanCache()) =>
     new TopicReader(memoryFiles(files), cache, { name: 't', log } as Topic);
 
-  it('finds each message by offset and by time, across blocks, segments, deletions and restarts', () => {
+  it('finds each message by offset and by time, across spans, segments, deletions and restarts', () => {
     const step = fc.record({
       lengths: fc.array(fc.constantFrom(1, 100, 30_000), { minLength: 1, maxLength: 4 }),
       delayMs: fc.nat(2),
@@ -77,7 +77,7 @@ describe('the log of a topic', () => {
       const files = new Map<string, Buffer>();
       const model: { timeMs: number; length: number }[] = [];
       let log = new TopicLog(memoryFiles(files), TopicLog.emptyScalars(1, 7));
-      const cache = new BlockCache();
+      const cache = new SpanCache();
       const reader = () => readerOf(log, files, cache);
       let [nowMs, firstOffset] = [0, 0];
       for (const [index, { lengths, delayMs, deletedFraction }] of steps.entries()) {
@@ -120,7 +120,7 @@ describe('the log of a topic', () => {
       for (let at = 0; at < bytes.length; at++) {
         (bytes[at] as number) ^= 4;
         const unreadable = [0, 1, 2, 3].filter((offset) => readerOf(log, files).batchAt(offset) === undefined);
-        const { damage } = readerOf(log, files).verifyBlockAt(2 * number);
+        const { damage } = readerOf(log, files).verifySpanAt(2 * number);
         const offset = 2 * number + Math.min(2, Math.floor(at / batchLength));
         const isIndex = at >= 2 * batchLength;
         expect(unreadable).toEqual(isIndex ? [] : [offset]);

@@ -5,7 +5,7 @@
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
-import { type Moment, PIECE_HEADER_LENGTH } from '@aeron/cluster/internal';
+import { FILE_BLOCK_HEADER_LENGTH, type Moment } from '@aeron/cluster/internal';
 import { fail, mix } from '@aeron/core/internal';
 import { joinedLosses, type Loss, type Place } from '@aeron/services/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
@@ -155,7 +155,7 @@ export class TopicLog {
     // Anybody can read fingerprints. If they covered the records, they would confirm guesses of forbidden events.
     const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
-    const length = PIECE_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
+    const length = FILE_BLOCK_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
     segment.length += length;
     segment.lastTimeMs = nowMs;
     this.length += length;
@@ -257,7 +257,7 @@ export class TopicLog {
         return last;
       }
       this.#files.append(this.fileNameOf(last), scalars.index);
-      last.indexLength = PIECE_HEADER_LENGTH + scalars.index.length;
+      last.indexLength = FILE_BLOCK_HEADER_LENGTH + scalars.index.length;
       this.length += last.indexLength;
     }
     const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;

@@ -5,7 +5,7 @@
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
-import { PIECE_HEADER_LENGTH } from '@aeron/cluster/internal';
+import { FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster/internal';
 import { fail } from '@aeron/core/internal';
 import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
@@ -13,11 +13,11 @@ import {
   BATCH_HEADER_LENGTH,
   Batch,
   type Boundary,
-  blockCountOf,
-  blockStartOf,
   countWhile,
   indexWith,
   itemAt,
+  spanCountOf,
+  spanStartOf,
 } from './segment-format.ts';
 import { type Consumer, neededOffsetOf, offsetOf, rejectGone, type Topic } from './topic.ts';
 import type { Cut, KnownPlace, TopicLog } from './topic-log.ts';
@@ -26,7 +26,7 @@ const CACHE_LENGTH = 16 * 1024 ** 2;
 /** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
 const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
-/** An error names damage that goes on for up to this many blocks as one range. */
+/** An error names damage that goes on for up to this many spans as one range. */
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic or incarnation';
 
@@ -44,19 +44,19 @@ interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBef
 type Stretch = Batch | Gap;
 
 /** The stretches between two boundaries, without holes. */
-interface Block {
+interface Span {
   readonly stretches: readonly Stretch[];
   readonly end: Boundary;
 }
 
 interface Cached {
-  readonly block?: Block;
+  readonly span?: Span;
   readonly index?: Buffer;
   readonly memoryLength: number;
 }
 
-/** The blocks and indexes that were read last, of all topics. */
-export class BlockCache {
+/** The spans and indexes that were read last, of all topics. */
+export class SpanCache {
   readonly #entries = new Map<string, Cached>();
   #length = 0;
 
@@ -87,17 +87,17 @@ export class BlockCache {
  */
 const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
 
-/** Use it for one call. It remembers its last block, and would not notice that a repair has changed that. */
+/** Use it for one call. It remembers its last span, and would not notice that a repair has changed that. */
 export class TopicReader {
   readonly topic: Topic;
   /** The bytes that it has read from the disk. */
   readLength = 0;
   readonly #log: TopicLog;
   readonly #files: ReadFiles;
-  readonly #cache: BlockCache;
+  readonly #cache: SpanCache;
   #last: readonly Stretch[] = [];
 
-  constructor(files: ReadFiles, cache: BlockCache, topic: Topic) {
+  constructor(files: ReadFiles, cache: SpanCache, topic: Topic) {
     this.topic = topic;
     this.#log = topic.log;
     this.#files = files;
@@ -221,15 +221,15 @@ export class TopicReader {
   }
 
   /**
-   * Reads the block that has this offset from the disk, and after the last block of a segment also the index.
+   * Reads the span that has this offset from the disk, and after the last span of a segment also the index.
    *
-   * @returns the damage that was not given up, and the first offset of the next block.
+   * @returns the damage that was not given up, and the first offset of the next span.
    * @throws Rejection BEING_REPAIRED.
    */
-  verifyBlockAt(offset: number): { readonly damage: readonly Damage[]; readonly nextOffset: number } {
+  verifySpanAt(offset: number): { readonly damage: readonly Damage[]; readonly nextOffset: number } {
     const segmentNumber = this.#log.segmentNumberOf(offset);
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
-    const { stretches, end } = this.#blockOf(
+    const { stretches, end } = this.#spanOf(
       segmentNumber,
       (start) => start.offset <= offset,
       () => false,
@@ -309,7 +309,7 @@ export class TopicReader {
     if (segmentOffset === log.nextOffset) {
       return segmentOffset;
     }
-    const { stretches, end } = this.#blockOf(
+    const { stretches, end } = this.#spanOf(
       log.segmentNumberOf(segmentOffset),
       (start) => start.timeMs < timeMs,
       (cached) => cached.every((each) => each instanceof Batch),
@@ -323,7 +323,7 @@ export class TopicReader {
       return known;
     }
     // A cached gap is read again, because it may have been repaired.
-    this.#last = this.#blockOf(
+    this.#last = this.#spanOf(
       this.#log.segmentNumberOf(offset),
       (start) => start.offset <= offset,
       (cached) => findStretch(cached, offset) instanceof Batch || cached.every((each) => each instanceof Batch),
@@ -331,31 +331,31 @@ export class TopicReader {
     return findStretch(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
   }
 
-  /** The last block of the segment whose start `isReached`, or else the first one. */
-  #blockOf(
+  /** The last span of the segment whose start `isReached`, or else the first one. */
+  #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,
     isUsable: (cached: readonly Stretch[]) => boolean,
-  ): Block {
+  ): Span {
     const index = this.#indexOf(segmentNumber);
-    const blockCount = blockCountOf(index);
-    const at = Math.max(0, countWhile(blockCount, (each) => isReached(blockStartOf(index, each))) - 1);
-    const start = blockStartOf(index, at);
-    const end = at + 1 < blockCount ? blockStartOf(index, at + 1) : this.#endOf(segmentNumber);
+    const spanCount = spanCountOf(index);
+    const at = Math.max(0, countWhile(spanCount, (each) => isReached(spanStartOf(index, each))) - 1);
+    const start = spanStartOf(index, at);
+    const end = at + 1 < spanCount ? spanStartOf(index, at + 1) : this.#endOf(segmentNumber);
     const key = `${this.#fileNameOf(segmentNumber)} ${start.position}`;
-    const found = this.#cache.get(key)?.block;
+    const found = this.#cache.get(key)?.span;
     const cached =
       found !== undefined && found.end.position <= end.position && isUsable(found.stretches) ? found : undefined;
     if (cached?.end.position === end.position) {
       return cached;
     }
-    // The last block of a topic grows, so only its new part is read.
+    // The last span of a topic grows, so only its new part is read.
     const stretches = (cached?.stretches ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
     const heapLength = CACHED_BATCH_LENGTH * stretches.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
-    const block = { stretches, end };
+    const span = { stretches, end };
     const bytesLength = stretches.some((each) => each instanceof Batch) ? end.position - start.position : 0;
-    this.#cache.set(key, { block, memoryLength: bytesLength + Math.min(heapLength, CACHE_LENGTH / 2) });
-    return block;
+    this.#cache.set(key, { span, memoryLength: bytesLength + Math.min(heapLength, CACHE_LENGTH / 2) });
+    return span;
   }
 
   /** @param onBatch gets the start of each intact batch. */
@@ -363,17 +363,17 @@ export class TopicReader {
     const stretches: Stretch[] = [];
     let known = start;
     this.readLength += end.position - start.position;
-    for (const piece of this.#files.scan(this.#fileNameOf(segmentNumber), start.position, end.position)) {
-      if (piece.bytes === undefined || piece.bytes.length < BATCH_HEADER_LENGTH) {
+    for (const block of this.#files.scan(this.#fileNameOf(segmentNumber), start.position, end.position)) {
+      if (block.bytes === undefined || block.bytes.length < BATCH_HEADER_LENGTH) {
         continue;
       }
-      const batch = new Batch(bufferOf(piece.bytes));
+      const batch = new Batch(bufferOf(block.bytes));
       const { firstOffset, nextOffset, timeMs, fingerprintBefore, fingerprint } = batch;
-      const before = { offset: firstOffset, timeMs, position: piece.position, fingerprint: fingerprintBefore };
-      const after = { offset: nextOffset, timeMs, position: piece.end, fingerprint };
+      const before = { offset: firstOffset, timeMs, position: block.position, fingerprint: fingerprintBefore };
+      const after = { offset: nextOffset, timeMs, position: block.end, fingerprint };
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
-        // The checksum is right, so the piece is from a file of the same name. Its neighbours can't be trusted either.
-        this.#reportForeign(segmentNumber, piece.position);
+        // The checksum is right, so the block is from a file of the same name. Its neighbours can't be trusted either.
+        this.#reportForeign(segmentNumber, block.position);
         return [gapBetween(segmentNumber, start, end)];
       }
       if (known.position < before.position) {
@@ -386,7 +386,7 @@ export class TopicReader {
     return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
   }
 
-  /** Begins the repair. A scan notices pieces of another incarnation only where they meet its own, or at the end. */
+  /** Begins the repair. A scan notices blocks of another incarnation only where they meet its own, or at the end. */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
     const name = this.#fileNameOf(segmentNumber);
@@ -417,8 +417,8 @@ export class TopicReader {
     const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const bytes = this.#files.scan(this.#fileNameOf(segmentNumber), length, length + indexLength)[0]?.bytes;
     const index =
-      bytes !== undefined && PIECE_HEADER_LENGTH + bytes.length === indexLength ? bufferOf(bytes) : undefined;
-    return index !== undefined && blockStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
+      bytes !== undefined && FILE_BLOCK_HEADER_LENGTH + bytes.length === indexLength ? bufferOf(bytes) : undefined;
+    return index !== undefined && spanStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
   }
 
   /** A damaged index costs no message, because the batches have all that it says. */

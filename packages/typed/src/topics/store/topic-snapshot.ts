@@ -213,7 +213,7 @@ function topicRowOf(topic: Topic) {
 }
 
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
-  // The copy detaches the index from the piece of the snapshot.
+  // The copy detaches the index from the chunk of the snapshot.
   const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
   const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   topics.add(

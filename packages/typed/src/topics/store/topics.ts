@@ -23,7 +23,7 @@ import {
   type Topic,
 } from './topic.ts';
 import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
-import { BlockCache, type ReadFiles, TopicReader } from './topic-reader.ts';
+import { type ReadFiles, SpanCache, TopicReader } from './topic-reader.ts';
 
 /** The `maxBytes` of the dead letters of a topic that has none. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
@@ -66,7 +66,7 @@ export class Topics {
   wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #files: TopicFiles;
   readonly #keys: IdempotencyKeys;
-  readonly #cache = new BlockCache();
+  readonly #cache = new SpanCache();
 
   constructor(files: TopicFiles, keys: IdempotencyKeys, scalars: TopicScalars) {
     this.#files = files;

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A file of a service is a row of pieces, one for each append. See ADR 261.
+ * A file of a service is a sequence of blocks, one for each append. See ADR 261.
  *
- *     u32 length with the header | u32 checksum of the previous piece | u32 checksum | u32 check of the header | bytes
+ *     u32 length with the header | u32 checksum of the previous block | u32 checksum | u32 check of the header | bytes
  *
  * The checksum is a CRC-32 of the bytes, which starts from the file's name, the position and the previous checksum. So
- * a piece can be verified alone, and its checksum is also that of the whole file up to its end.
+ * a block can be verified alone, and its checksum is also that of the whole file up to its end.
  */
 import { continueCrc32 } from '@aeron/archive/internal';
 import { mix, mixText } from '@aeron/core/internal';
 
-/** The bytes that each piece takes in a file of a service, besides those that were appended. */
-export const PIECE_HEADER_LENGTH = 16;
-export const MAX_PIECE_LENGTH = 1024 ** 3;
+/** The bytes that each block takes in a file of a service, besides those that were appended. */
+export const FILE_BLOCK_HEADER_LENGTH = 16;
+export const MAX_FILE_BLOCK_LENGTH = 1024 ** 3;
 const PREVIOUS_OFFSET = 4;
 const CHECKSUM_OFFSET = 8;
 const CHECK_OFFSET = 12;
 
 /** What one append has added to a file, or a stretch that this member can't read. */
-export interface FilePiece {
+export interface FileBlock {
   /** Where it begins in the file. */
   readonly position: number;
   /** Where the next one begins. */
@@ -30,13 +30,13 @@ export interface FilePiece {
 /** The start of a file, or all of it. */
 export interface FilePrefix {
   readonly length: number;
-  /** That of its last piece; 0 without any. */
+  /** That of its last block; 0 without any. */
   readonly checksum: number;
 }
 
 export const NO_PREFIX: FilePrefix = { length: 0, checksum: 0 };
 
-export interface PieceHeader {
+export interface FileBlockHeader {
   readonly end: number;
   readonly previousChecksum: number;
   readonly checksum: number;
@@ -54,7 +54,7 @@ function checkOf(seed: number, length: number, checksum: number): number {
   return mix(mix(seed, length), checksum) >>> 0;
 }
 
-/** Fills in the header of the piece that follows a prefix. @returns its checksum. */
+/** Fills in the header of the block that follows a prefix. @returns its checksum. */
 export function writeHeader(
   header: DataView,
   nameHash: number,
@@ -63,7 +63,7 @@ export function writeHeader(
 ): number {
   const seed = seedOf(nameHash, after.length, after.checksum);
   let checksum = seed;
-  let length = PIECE_HEADER_LENGTH;
+  let length = FILE_BLOCK_HEADER_LENGTH;
   for (const part of parts) {
     checksum = continueCrc32(checksum, part);
     length += part.length;
@@ -95,10 +95,10 @@ export class FileWindow {
     return this.#bytes.subarray(from - this.from, to - this.from);
   }
 
-  /** @returns undefined unless an intact header is here, whose piece ends within the limit. */
-  headerAt(position: number, limit: number): PieceHeader | undefined {
-    const length = position + PIECE_HEADER_LENGTH > this.to ? 0 : this.#word(position);
-    if (length < PIECE_HEADER_LENGTH || length > MAX_PIECE_LENGTH || position + length > limit) {
+  /** @returns undefined unless an intact header is here, whose block ends within the limit. */
+  headerAt(position: number, limit: number): FileBlockHeader | undefined {
+    const length = position + FILE_BLOCK_HEADER_LENGTH > this.to ? 0 : this.#word(position);
+    if (length < FILE_BLOCK_HEADER_LENGTH || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
       return undefined;
     }
     const previousChecksum = this.#word(position + PREVIOUS_OFFSET);
@@ -109,20 +109,20 @@ export class FileWindow {
       : undefined;
   }
 
-  /** As `headerAt`, but the whole piece must be here and intact. */
-  pieceAt(position: number, limit: number): PieceHeader | undefined {
+  /** As `headerAt`, but the whole block must be here and intact. */
+  blockAt(position: number, limit: number): FileBlockHeader | undefined {
     const header = this.headerAt(position, Math.min(limit, this.to));
     if (header === undefined) {
       return undefined;
     }
-    const bytes = this.bytesOf(position + PIECE_HEADER_LENGTH, header.end);
+    const bytes = this.bytesOf(position + FILE_BLOCK_HEADER_LENGTH, header.end);
     const seed = seedOf(this.#nameHash, position, header.previousChecksum);
     return continueCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
   /** The position of the first intact header from here on. */
   findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
-    const last = Math.min(this.to, limit) - PIECE_HEADER_LENGTH;
+    const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_LENGTH;
     for (let position = from; position <= last; position++) {
       const mayFit = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
       if (mayFit && this.headerAt(position, limit) !== undefined) {
@@ -133,12 +133,12 @@ export class FileWindow {
   }
 
   /**
-   * Where a damaged piece ends, by what is left of its header. This comes before a search for any header, because the
-   * bytes of the piece may imitate one.
+   * Where a damaged block ends, by what is left of its header. This comes before a search for any header, because the
+   * bytes of the block may imitate one.
    */
   endOfDamaged(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
-    if (header !== undefined || position + PIECE_HEADER_LENGTH > this.to) {
+    if (header !== undefined || position + FILE_BLOCK_HEADER_LENGTH > this.to) {
       return header?.end;
     }
     const checksum = this.#word(position + CHECKSUM_OFFSET);
@@ -147,39 +147,39 @@ export class FileWindow {
       return limit;
     }
     const end = position + this.#word(position);
-    const named = checksum === 0 ? undefined : this.findHeader(position + PIECE_HEADER_LENGTH, limit, checksum);
+    const named = checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_LENGTH, limit, checksum);
     return named ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
   }
 
   /**
-   * Covers a range without holes. Pieces that the next one does not continue are of another incarnation, so they count
+   * Covers a range without holes. Blocks that the next one does not continue are of another incarnation, so they count
    * as damage.
    *
    * @param lastChecksum that of the file up to `to`, if it is known.
    */
-  split(from: number, to: number, lastChecksum?: number): FilePiece[] {
-    const pieces: FilePiece[] = [];
+  split(from: number, to: number, lastChecksum?: number): FileBlock[] {
+    const blocks: FileBlock[] = [];
     let checksum: number | undefined;
     let runStart = from;
     for (let position = from; position < to; ) {
-      const header = this.pieceAt(position, to);
+      const header = this.blockAt(position, to);
       const end = header?.end ?? this.endOfDamaged(position, to) ?? this.findHeader(position + 1, to) ?? to;
       if (header === undefined) {
-        endWithDamage(pieces, position, end);
+        endWithDamage(blocks, position, end);
         runStart = end;
       } else {
         if (checksum !== undefined && header.previousChecksum !== checksum) {
-          endWithDamage(pieces, runStart, position);
+          endWithDamage(blocks, runStart, position);
         }
-        pieces.push({ position, end, bytes: this.bytesOf(position + PIECE_HEADER_LENGTH, end) });
+        blocks.push({ position, end, bytes: this.bytesOf(position + FILE_BLOCK_HEADER_LENGTH, end) });
       }
       checksum = header?.checksum;
       position = end;
     }
     if (differ(checksum, lastChecksum)) {
-      endWithDamage(pieces, runStart, to);
+      endWithDamage(blocks, runStart, to);
     }
-    return pieces;
+    return blocks;
   }
 
   #word(position: number): number {
@@ -192,11 +192,11 @@ export function differ(left: number | undefined, right: number | undefined): boo
   return left !== undefined && right !== undefined && left !== right;
 }
 
-function endWithDamage(pieces: FilePiece[], from: number, end: number): void {
+function endWithDamage(blocks: FileBlock[], from: number, end: number): void {
   let position = from;
-  for (let last = pieces.at(-1); last && (last.end > from || last.bytes === undefined); last = pieces.at(-1)) {
+  for (let last = blocks.at(-1); last && (last.end > from || last.bytes === undefined); last = blocks.at(-1)) {
     position = Math.min(position, last.position);
-    pieces.pop();
+    blocks.pop();
   }
-  pieces.push({ position, end, bytes: undefined });
+  blocks.push({ position, end, bytes: undefined });
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Walks through the pieces of one copy of a file, in long reads, and finds its damage. See ADR 261. */
+/** Walks through the blocks of one copy of a file, in long reads, and finds its damage. See ADR 261. */
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
 import { type ByteRange, partsOutside } from './byte-ranges.ts';
-import { differ, FileWindow, PIECE_HEADER_LENGTH, type PieceHeader } from './file-pieces.ts';
+import { differ, FILE_BLOCK_HEADER_LENGTH, type FileBlockHeader, FileWindow } from './file-blocks.ts';
 
 /** The most that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
@@ -11,16 +11,16 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** The step of a task that has used the local disk, and waits for nothing. */
 export const DISK_STEP = 'USE_DISK';
 
-/** Whole pieces, with the checksums of the file at both ends where those are known. */
+/** Whole blocks, with the checksums of the file at both ends where those are known. */
 export interface Stretch extends ByteRange {
   readonly previousChecksum?: number | undefined;
   readonly checksum?: number | undefined;
-  /** It has pieces of another incarnation, which look intact. */
+  /** It has blocks of another incarnation, which look intact. */
   readonly isForeign?: boolean | undefined;
 }
 
-/** Intact pieces of which each continues the one before it. The bytes include the headers. */
-export interface Run extends PieceHeader {
+/** Intact blocks of which each continues the one before it. The bytes include the headers. */
+export interface Run extends FileBlockHeader {
   readonly bytes: Uint8Array;
 }
 
@@ -50,7 +50,7 @@ export function stretchesOutside(stretch: Stretch, ranges: readonly ByteRange[])
   }));
 }
 
-export class PieceReader {
+export class FileBlockReader {
   /** Why the copy has ended before the limit. */
   problem: string | undefined;
   readonly #name: string;
@@ -63,7 +63,7 @@ export class PieceReader {
   /** What the last search has passed over. */
   #searched: ByteRange = { from: 0, to: 0 };
 
-  /** @param limit the end of a piece. Nothing is read after it. */
+  /** @param limit the end of a block. Nothing is read after it. */
   constructor(name: string, read: ReadBytes, limit: number) {
     this.#name = name;
     this.#read = read;
@@ -72,12 +72,12 @@ export class PieceReader {
     this.#window = new FileWindow(name, 0, NO_BYTES);
   }
 
-  /** @returns undefined if no intact piece begins here. */
+  /** @returns undefined if no intact block begins here. */
   *runAt(position: number): Task<Run | undefined> {
     if (this.#wasSearched(position)) {
       return undefined;
     }
-    yield* this.#load(position, position + PIECE_HEADER_LENGTH);
+    yield* this.#load(position, position + FILE_BLOCK_HEADER_LENGTH);
     yield* this.#load(position, this.#window.headerAt(position, this.#limit)?.end ?? position);
     return runIn(this.#window, position, this.#limit);
   }
@@ -88,24 +88,24 @@ export class PieceReader {
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
   }
 
-  /** Where the next piece may begin after a damaged one; the limit if there is none. */
+  /** Where the next block may begin after a damaged one; the limit if there is none. */
   *skip(position: number): Task<number> {
     if (this.#wasSearched(position)) {
       return this.#searched.to;
     }
     yield* this.#load(position, position + READ_LENGTH);
     let end = this.#window.endOfDamaged(position, this.#limit);
-    for (let from = position + 1; end === undefined && from + PIECE_HEADER_LENGTH <= this.#copyEnd; ) {
-      yield* this.#load(from, from + PIECE_HEADER_LENGTH);
+    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_LENGTH <= this.#copyEnd; ) {
+      yield* this.#load(from, from + FILE_BLOCK_HEADER_LENGTH);
       end = this.#window.findHeader(from, this.#limit);
-      from = this.#window.to - PIECE_HEADER_LENGTH + 1;
+      from = this.#window.to - FILE_BLOCK_HEADER_LENGTH + 1;
     }
     this.#searched = { from: position, to: end ?? this.#limit };
     return this.#searched.to;
   }
 
-  /** Whether an intact piece begins before the position and ends after it. It reads the copy from its start. */
-  *isWithinPiece(position: number): Task<boolean> {
+  /** Whether an intact block begins before the position and ends after it. It reads the copy from its start. */
+  *isWithinBlock(position: number): Task<boolean> {
     for (let start = 0; start < position; ) {
       const run = yield* this.runAt(start);
       if (run !== undefined && run.end > position) {
@@ -166,12 +166,12 @@ export class PieceReader {
 }
 
 function runIn(window: FileWindow, position: number, limit: number): Run | undefined {
-  const first = window.pieceAt(position, limit);
+  const first = window.blockAt(position, limit);
   if (first === undefined) {
     return undefined;
   }
   for (let last = first; ; ) {
-    const next = window.pieceAt(last.end, limit);
+    const next = window.blockAt(last.end, limit);
     if (next?.previousChecksum !== last.checksum) {
       return { ...last, previousChecksum: first.previousChecksum, bytes: window.bytesOf(position, last.end) };
     }
@@ -190,17 +190,17 @@ export function* findDamage(name: string, read: ReadBytes, stretches: readonly S
   const damaged: Stretch[] = [];
   let problem: string | undefined;
   for (const stretch of stretches) {
-    const reader = new PieceReader(name, read, stretch.to);
+    const reader = new FileBlockReader(name, read, stretch.to);
     yield* addDamageOf(reader, stretch, damaged);
     problem ??= reader.problem;
   }
   problem ??= damaged.some(({ isForeign }) => isForeign)
     ? 'it has bytes of another incarnation'
-    : 'pieces are not intact';
+    : 'blocks are not intact';
   return { damaged, problem };
 }
 
-function* addDamageOf(reader: PieceReader, stretch: Stretch, damaged: Stretch[]): Task<void> {
+function* addDamageOf(reader: FileBlockReader, stretch: Stretch, damaged: Stretch[]): Task<void> {
   const add = (added: Stretch): void => {
     const before = damaged.at(-1)?.to === added.from ? damaged.pop() : undefined;
     const { from, previousChecksum, isForeign } = before ?? added;
