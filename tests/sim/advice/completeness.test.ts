@@ -95,9 +95,9 @@ it('each command and each option that a text names exists', () => {
 });
 
 it('finds a missing directory, and an unknown command or option', () => {
-  const code = "fail('Run cluster-tool snapshot now, aeron-topics mend --gently, or cluster-tool DIR purge --dry-run')";
+  const code = "fail('Run cluster-tool snapshot now, aeron-topics heal --gently, or cluster-tool DIR purge --dry-run')";
   const mentions = mentionsIn(ts.createSourceFile('', code, ts.ScriptTarget.Latest, true));
-  expect(mentions.filter((each) => !exists(each)).map(({ name }) => name)).toEqual(['now', 'mend', '--gently']);
+  expect(mentions.filter((each) => !exists(each)).map(({ name }) => name)).toEqual(['now', 'heal', '--gently']);
 });
 
 it('each place where a server names a command or a remedy has a row in proofs.ts', () => {

@@ -44,7 +44,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['JOIN', 'GUESSED_ID'],
     ['shutdown', 'PEER_VERSION'],
   ],
-  'cluster/src/module/recovery/repair-files.ts': [['fileRemedy', ALL_NEED_BLOCK]],
+  'cluster/src/module/recovery/startup-file-repair.ts': [['fileRemedy', ALL_NEED_BLOCK]],
   'cluster/src/module/recovery/repair-member.ts': [
     ['fileRemedy', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
@@ -62,7 +62,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['RESTORE', 'ALL_DAMAGED'],
     ['fileRemedy', ALL_NEED_BLOCK],
   ],
-  'cluster/src/service/file-mender.ts': [
+  'cluster/src/service/online-file-repair.ts': [
     ['fileRemedy', BLOCK_NEEDED],
     ['RESTORE', 'NO_SOURCE'],
     ['fileRemedy', 'FILE_DAMAGED'],

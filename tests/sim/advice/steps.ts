@@ -19,7 +19,7 @@ const WORDS = {
   TRUST_FILES: 'To trust the other files',
   MOVE_AWAY: 'move the directories away',
   PUT_BACK: 'stop this member now, and put it back',
-  REPAIR_FILE: 'To mend it from a backup',
+  REPAIR_FILE: 'To repair it from a backup',
   REPAIR_TOPIC: 'Get them from a backup',
   ACCEPT_LOSS: 'give them up with',
   SET_LIMIT: 'raise it with',

@@ -33,7 +33,7 @@ async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promis
   };
 }
 
-it('members and a standby mend one file from each other while they run, also with bad sectors and lost files @nightly', () =>
+it('members and a standby repair one file from each other while they run, also with bad sectors and lost files @nightly', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader, followers } = site;
     await writeAndPurge(site);
@@ -58,7 +58,7 @@ it('members and a standby mend one file from each other while they run, also wit
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
 
-it('without any copy the cluster serves and replaces a member, until a backup mends one block and one is given up', () =>
+it('without any copy the cluster serves and replaces a member, until a backup repairs one block and one is given up', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     const [wiped, other] = site.followers;
@@ -80,7 +80,7 @@ it('without any copy the cluster serves and replaces a member, until a backup me
     await cluster.recover();
     await cluster.until(() => damagedLength(wiped) === 10_500);
     expect(await repair(other)).toMatch(
-      /^1 mended: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
+      /^1 repaired: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
     );
     await site.call('give-up new 0 500');
     cluster.setCalmStep(50);
@@ -97,7 +97,7 @@ it('without any copy the cluster serves and replaces a member, until a backup me
         undefined,
       ]);
     }
-    expect(await repair(wiped)).toMatch(/^0 .*mendedLength=0/);
+    expect(await repair(wiped)).toMatch(/^0 .*repairedLength=0/);
   }));
 
 it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third @nightly', () =>
@@ -167,7 +167,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toContain('cluster-tool /data/cluster repair BACKUP_DIR');
     expect(site.notes(/force-new-cluster|must restart/)).toEqual([]);
-    expect(await repair(leader)).toMatch(/^1 .*mendedLength=210000 damagedLength=100/s);
+    expect(await repair(leader)).toMatch(/^1 .*repairedLength=210000 damagedLength=100/s);
     await cluster.recover();
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));
@@ -181,7 +181,7 @@ it('members whose entry needs a block without any copy wait, and go on after a r
       node.disk.flip(pathOf('a'), 25_000);
     }
     site.call('check a').catch(() => undefined);
-    await cluster.until(() => site.notes(/newer snapshots. To mend it from a backup/).length >= 2);
+    await cluster.until(() => site.notes(/newer snapshots. To repair it from a backup/).length >= 2);
     cluster.setCalmStep(50);
     await cluster.throughout(5000, () => expect(site.notes(/must restart/).length).toBeLessThanOrEqual(6));
     expect(site.notes(/force-new-cluster/)).toEqual([]);

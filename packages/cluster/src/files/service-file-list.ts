@@ -190,7 +190,7 @@ export function fileDamageText(directory: string, name: string, problem: string)
 
 /** What an operator can do if no member delivers a block. */
 export function fileRemedy(clusterDirectory: string): string {
-  return `To mend it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
+  return `To repair it from a backup, run: cluster-tool ${clusterDirectory} repair BACKUP_DIR`;
 }
 
 export function isFileDamage(reason: string): boolean {

@@ -125,7 +125,7 @@ class FileWriter {
     this.#store = store;
   }
 
-  /** @param earlier parts of this file. The same cuts give the same parts, and so mend the older points. */
+  /** @param earlier parts of this file. The same cuts give the same parts, and so repair the older points. */
   begin({ serviceId, length }: Omit<PointFile, 'parts'>, prefix: readonly Part[], earlier: readonly Part[]): void {
     this.parts = [...prefix];
     this.#length = 0;

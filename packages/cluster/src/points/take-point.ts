@@ -229,7 +229,7 @@ export class PointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.cuts.add(this.#snapshotPosition);
-    // If damaged log is copied again, the same cuts give the same parts, and so mend the older points.
+    // If damaged log is copied again, the same cuts give the same parts, and so repair the older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.cuts.add(endPosition);

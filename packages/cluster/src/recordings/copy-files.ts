@@ -18,14 +18,14 @@ import {
 } from '../files/service-file-list.ts';
 import { problemsText, SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
-import { type Mended, mendFile, synced } from './mend-file.ts';
+import { type RepairResult, repairBlocks, synced } from './repair-blocks.ts';
 
 export interface CopiedFiles {
   readonly fileCount: number;
   /** The bytes that have come from the sources. */
   readonly length: number;
   /** The files with blocks that no source has delivered. They are marked as unverified. */
-  readonly incomplete: readonly (Target & Mended)[];
+  readonly incomplete: readonly (Target & RepairResult)[];
 }
 
 interface Target {
@@ -78,16 +78,16 @@ export class FileCopier {
     const { files } = this.#platform;
     const targets = this.#targetsOf(wanted);
     const directories = [...new Set(targets.map(({ directory }) => directory))];
-    const copied = { fileCount: 0, length: 0, incomplete: [] as (Target & Mended)[] };
+    const copied = { fileCount: 0, length: 0, incomplete: [] as (Target & RepairResult)[] };
     for (const directory of directories) {
       files.createDirectories(directory);
     }
     for (const [index, target] of targets.entries()) {
-      const mended = yield* polling(pool, this.#complete(target, pool));
-      copied.fileCount += mended?.writtenLength ? 1 : 0;
-      copied.length += mended?.writtenLength ?? 0;
-      if (mended !== undefined && mended.missing.length > 0) {
-        copied.incomplete.push({ ...target, ...mended });
+      const repaired = yield* polling(pool, this.#complete(target, pool));
+      copied.fileCount += repaired?.writtenLength ? 1 : 0;
+      copied.length += repaired?.writtenLength ?? 0;
+      if (repaired !== undefined && repaired.missing.length > 0) {
+        copied.incomplete.push({ ...target, ...repaired });
       }
       if (index % 200 === 199) {
         yield 'CHECK_FILES';
@@ -108,7 +108,7 @@ export class FileCopier {
   }
 
   /** @returns undefined if the file is known to be whole. */
-  *#complete(target: Target, pool: SourcePool): Task<Mended | undefined> {
+  *#complete(target: Target, pool: SourcePool): Task<RepairResult | undefined> {
     const { files } = this.#platform;
     const { directory, file } = target;
     const path = filePath(directory, file.name);
@@ -123,20 +123,20 @@ export class FileCopier {
       yield* synced(files.startDirectorySync(directory));
     }
     const onBadSector = (): void => void this.#known.delete(path);
-    const mended = yield* mendFile(pool, { ...target, files, onBadSector }, damaged);
+    const repaired = yield* repairBlocks(pool, { ...target, files, onBadSector }, damaged);
     if (trusted.length > 0 && !this.#known.has(path)) {
       return yield* this.#complete(target, pool);
     }
-    if (mended.writtenLength === 0 && files.kind(path) === 'file') {
+    if (repaired.writtenLength === 0 && files.kind(path) === 'file') {
       yield* synced(startFileSync(files, path));
     }
-    if (mended.missing.length === 0) {
+    if (repaired.missing.length === 0) {
       this.#known.set(path, file);
       if (pool.sources.length > 0) {
         deleteIfPresent(files, filePath(directory, file.name, 'unverified'));
       }
     }
-    return mended;
+    return repaired;
   }
 
   #trustedPrefix({ directory, file }: Target): FilePrefix {
@@ -157,7 +157,7 @@ export function copiedText({ fileCount, length }: CopiedFiles): string {
   return `fileCount=${fileCount} length=${length}`;
 }
 
-export function incompleteText({ directory, file, missing, problems }: Target & Mended): string {
+export function incompleteText({ directory, file, missing, problems }: Target & RepairResult): string {
   const details = `path=${filePath(directory, file.name)} ${rangesText(missing)}`;
   const answers = problems.size > 0 ? `; ${problemsText(problems)}` : '';
   return `no intact copy of a part of a service's file was found: ${details}${answers}`;

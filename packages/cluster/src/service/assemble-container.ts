@@ -45,12 +45,12 @@ import type { ContainerConfig } from './container-settings.ts';
 import { CostMeter } from './cost-meter.ts';
 import { DigestBuilder } from './digest-builder.ts';
 import { FileKeeper } from './file-keeper.ts';
-import { FileMender } from './file-mender.ts';
 import { FileStore } from './file-store.ts';
 import { LagWatch } from './lag-watch.ts';
 import { LogEntries, LogReader } from './log-entries.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
+import { OnlineFileRepair } from './online-file-repair.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { EntryProgress, type PastEntries, readPastEntries, ServiceFailures } from './service-failures.ts';
@@ -177,15 +177,15 @@ async function assemble(
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
   const archiveConfig = archiveConfigOf(plan, aeron, errors);
   const forFiles = { platform, store, link, state, tap, onError };
-  const mender = new FileMender({
+  const fileRepair = new OnlineFileRepair({
     ...forFiles,
     config,
     damagedLength: counters.damagedLength,
     notice: plan.notice,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });
-  const files = new FileKeeper({ ...forFiles, serviceId, mender, readiness });
-  const serviceFiles = new ServiceFiles({ store, state, callbacks, damage: mender });
+  const files = new FileKeeper({ ...forFiles, serviceId, fileRepair, readiness });
+  const serviceFiles = new ServiceFiles({ store, state, callbacks, damage: fileRepair });
   const dependencies = {
     aeron,
     clock: platform.clock,

@@ -28,9 +28,9 @@ import {
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
-import type { FileMender } from './file-mender.ts';
 import { type FileStore, LostContents, type StoredFile } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
+import type { OnlineFileRepair } from './online-file-repair.ts';
 import type { ServiceTap } from './service-tap.ts';
 
 const SUBJECT = 'files';
@@ -57,7 +57,7 @@ interface FileKeeperDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
   readonly serviceId: number;
   readonly store: FileStore;
-  readonly mender: FileMender;
+  readonly fileRepair: OnlineFileRepair;
   readonly link: ModuleLink;
   readonly state: LogState;
   readonly tap: ServiceTap;
@@ -67,7 +67,7 @@ interface FileKeeperDependencies {
 
 export class FileKeeper {
   readonly store: FileStore;
-  readonly mender: FileMender;
+  readonly fileRepair: OnlineFileRepair;
   /** Files that were deleted up to this log position may leave the disk. The consensus module says so. */
   releasedPosition = -1;
   /** Whether the next duty cycle has work. */
@@ -91,7 +91,7 @@ export class FileKeeper {
   constructor(dependencies: FileKeeperDependencies) {
     this.#dependencies = dependencies;
     this.store = dependencies.store;
-    this.mender = dependencies.mender;
+    this.fileRepair = dependencies.fileRepair;
     this.#scrubAtNs = dependencies.platform.clock.nanoTime() + SCRUB_PAUSE_NS;
   }
 
@@ -123,7 +123,7 @@ export class FileKeeper {
       }
     }
     for (const each of lacking) {
-      this.mender.onLoaded(each);
+      this.fileRepair.onLoaded(each);
     }
     // The other files belong to older snapshots, or the replay creates them again.
     for (const name of names.dat) {
@@ -181,22 +181,22 @@ export class FileKeeper {
 
   /** Call it in each duty cycle while the store is used. @returns the work count. @throws a `restartRequest`. */
   poll(nowNs: number): number {
-    if (!this.isBusy && nowNs < this.#checkAtNs && nowNs < this.mender.dueNs && this.store.failure === undefined) {
+    if (!this.isBusy && nowNs < this.#checkAtNs && nowNs < this.fileRepair.dueNs && this.store.failure === undefined) {
       return 0;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
     this.#pollSyncs();
-    const workCount = this.#flush(nowNs) + this.#removeReleased() + this.mender.poll(nowNs);
+    const workCount = this.#flush(nowNs) + this.#removeReleased() + this.fileRepair.poll(nowNs);
     this.#syncEarly();
     this.#pollScrub(nowNs);
     this.#pollReports(nowNs);
-    this.isBusy = workCount > 0 || this.mender.isBusy;
+    this.isBusy = workCount > 0 || this.fileRepair.isBusy;
     return workCount;
   }
 
   close(): void {
     this.#scrub?.return();
-    this.mender.close();
+    this.fileRepair.close();
     this.store.close();
   }
 
@@ -225,7 +225,7 @@ export class FileKeeper {
     const { onError, readiness } = this.#dependencies;
     const { store } = this;
     if (error instanceof LostContents && !file.isDiscarded) {
-      this.mender.onLostWrites(file.name, error.message);
+      this.fileRepair.onLostWrites(file.name, error.message);
     }
     if (this.#retryAtNs === undefined) {
       const text = `a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
@@ -304,7 +304,7 @@ export class FileKeeper {
       this.#syncs.add({ file, length: file.writtenLength, sync: open.startSync() });
       store.unsynced.delete(file);
     } catch (error) {
-      this.mender.onLostWrites(file.name, toError(error).message);
+      this.fileRepair.onLostWrites(file.name, toError(error).message);
     }
   }
 
@@ -315,7 +315,7 @@ export class FileKeeper {
       if (sync.state === 'failed' && !file.isDiscarded) {
         // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them
         // again.
-        this.mender.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
+        this.fileRepair.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
         file.syncedLength = Math.max(file.syncedLength, length);
@@ -356,10 +356,10 @@ export class FileKeeper {
       for (const { name, position } of takeDamageReports(this.#dependencies.platform.files, directory)) {
         const file = live.get(name);
         const isNewDamage =
-          file !== undefined && !taken.has(file) && this.mender.damageAt(name, position) === undefined;
+          file !== undefined && !taken.has(file) && this.fileRepair.damageAt(name, position) === undefined;
         if (isNewDamage && position < file.writtenLength) {
           taken.add(file);
-          this.mender.onReported(name);
+          this.fileRepair.onReported(name);
           this.#reportsAtNs += REPORT_NS_PER_BYTE * file.writtenLength;
         }
       }
@@ -387,7 +387,7 @@ export class FileKeeper {
       const isLive = (): boolean => live.get(file.name) === file;
       const found = isLive() && (yield* inspectFile(platform.files, directory, file.written));
       if (found && isLive()) {
-        this.mender.onFound(file.name, found.damaged);
+        this.fileRepair.onFound(file.name, found.damaged);
       }
     }
   }

@@ -77,7 +77,7 @@ export class ModuleRequests {
       },
       ModuleGreeting: (greeting) => {
         const { archives, incarnationId, ...members } = greeting.toObject();
-        dependencies.files.mender.archives = JSON.parse(archives || '[]');
+        dependencies.files.fileRepair.archives = JSON.parse(archives || '[]');
         state.members = members;
         state.incarnationId = incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
         link.hasExtendedProtocol = true;
@@ -86,7 +86,7 @@ export class ModuleRequests {
       ReleaseFiles: ({ logPosition }) => {
         dependencies.files.releasedPosition = logPosition;
       },
-      RewriteRefusal: (refusal) => dependencies.files.mender.onRewriteRefusal(refusal.toObject()),
+      RewriteRefusal: (refusal) => dependencies.files.fileRepair.onRewriteRefusal(refusal.toObject()),
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;
       },

@@ -193,7 +193,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   repair: {
     group: 'Back up and restore',
     usage: '<backup-dir>',
-    doc: 'Mends damaged files of the services from a backup. The member may be running or stopped.',
+    doc: 'Repairs damaged files of the services from a backup. The member may be running or stopped.',
     options: ['archiveDirectoryName', 'timeoutNs'],
     run: repair,
   },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Mends the files of a member's services from a backup. The member may run. See ADR 261. */
+/** Repairs the files of a member's services from a backup. The member may run. See ADR 261. */
 
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
@@ -21,7 +21,7 @@ import {
 import { backupFileSources } from '../points/backup-directory.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
-import { mendFile } from '../recordings/mend-file.ts';
+import { repairBlocks } from '../recordings/repair-blocks.ts';
 import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
 import { awaitMark, readMark } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
@@ -44,18 +44,18 @@ export async function repair(call: ClusterToolCall, [backup = '']: readonly stri
   const lists = newestFileLists(call);
   const groups = sourceGroups(call, call.platform.files.canonical(backup));
   const root = await servicesDirectory(call);
-  const total = { fileCount: 0, mendedLength: 0, damagedLength: 0 };
+  const total = { fileCount: 0, repairedLength: 0, damagedLength: 0 };
   for (const [serviceId, list] of lists.entries()) {
     for (const file of list) {
       const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
-      const { mended, left } = await runDiskTask(call, repairFile(call, target, groups));
+      const { repaired, left } = await runDiskTask(call, repairFile(call, target, groups));
       total.fileCount++;
-      total.mendedLength += lengthOfRanges(mended);
+      total.repairedLength += lengthOfRanges(repaired);
       total.damagedLength += lengthOfRanges(left);
     }
   }
   call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
-  if (total.mendedLength > 0) {
+  if (total.repairedLength > 0) {
     call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
   }
   return total.damagedLength === 0
@@ -71,7 +71,7 @@ function* repairFile(
   { platform: { files }, print }: ClusterToolCall,
   target: Target,
   groups: readonly SourceGroup[],
-): Task<Record<'mended' | 'left', readonly ByteRange[]>> {
+): Task<Record<'repaired' | 'left', readonly ByteRange[]>> {
   const { directory, file } = target;
   const path = filePath(directory, file.name);
   const { damaged } = yield* inspectFile(files, directory, file);
@@ -80,13 +80,13 @@ function* repairFile(
   for (const { pool, needsProof } of groups) {
     if (left.length > 0) {
       markFile(files, directory, file.name, 'unverified');
-      answers.push(...(yield* mendFile(pool, { ...target, files, needsProof }, left)).problems);
+      answers.push(...(yield* repairBlocks(pool, { ...target, files, needsProof }, left)).problems);
       left = (yield* inspectFile(files, directory, file)).damaged;
     }
   }
-  const mended = damaged.flatMap((range) => partsOutside(range, left));
-  if (mended.length > 0) {
-    print(`mended: path=${path} ${rangesText(mended)}`, { path, mended });
+  const repaired = damaged.flatMap((range) => partsOutside(range, left));
+  if (repaired.length > 0) {
+    print(`repaired: path=${path} ${rangesText(repaired)}`, { path, repaired });
   }
   if (left.length > 0) {
     const problem =
@@ -95,7 +95,7 @@ function* repairFile(
     const info = { path, damaged: left.map(({ from, to }) => ({ from, to })), problem };
     print(`still damaged: path=${path} ${rangesText(left)}; ${problem}`, info);
   }
-  return { mended, left };
+  return { repaired, left };
 }
 
 /** First the restore points of the member's own incarnation, and then all. */

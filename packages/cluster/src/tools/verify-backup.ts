@@ -66,7 +66,7 @@ async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promis
   const details = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
-      ? 'Run backup again. It makes an intact point, and mends the parts that it shares. Other damage stays until its point is pruned'
+      ? 'Run backup again. It makes an intact point, and repairs the parts that it shares. Other damage stays until its point is pruned'
       : damaged.size > 0
         ? 'The damaged log lies between two points, so only a restore with --to can need it'
         : 'The other points do not need that manifest';

@@ -77,7 +77,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   repair: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Mends damaged messages in the --directory of a member, which may run. The others then get them from it.',
+    doc: 'Repairs damaged messages in the --directory of a member, which may run. The others then get them from it.',
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
       new ClusterTool(`${directory}/cluster`, call).run('repair', path),

@@ -89,7 +89,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     }
   }));
 
-it('a run finds the damage in the parts that it would share, and mends the older points', () =>
+it('a run finds the damage in the parts that it would share, and repairs the older points', () =>
   inVault({}, async (vault, site) => {
     await site.append('a', 7000, 2);
     await site.cluster.snapshot();

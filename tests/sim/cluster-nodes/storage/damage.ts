@@ -86,7 +86,7 @@ async function damageTopic(site: Site, operator: Operator, { nodes, harms, dista
   await site.publish('orders', VALUE_LENGTH);
   const hasOtherCopy = nodes.length < cluster.nodes.length || distanceCount > 0;
   // The members need no operator to use each other's copies.
-  const lostCount = hasOtherCopy && random.chance(0.5) ? 0 : await operator.mend(topic.name);
+  const lostCount = hasOtherCopy && random.chance(0.5) ? 0 : await operator.repair(topic.name);
   const hitCount = harm === cut || harm === lose ? writes.length : NEARBY_COUNT;
   if (lostCount > (hasOtherCopy || hasBackup ? 0 : hitCount)) {
     throw new Error(

@@ -94,8 +94,8 @@ export class Operator {
     this.points = this.points.filter(({ id }) => !prunedIds.includes(id));
   }
 
-  /** Mends a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
-  async mend(name: string): Promise<number> {
+  /** Repairs a topic from the backup, if there is one, and gives up what stays damaged. @returns how many messages. */
+  async repair(name: string): Promise<number> {
     const { cluster, model } = this.#site;
     const isDamaged = async (): Promise<boolean> => (await this.#topicsTool('verify', name)).length > 0;
     if (!(await isDamaged())) {

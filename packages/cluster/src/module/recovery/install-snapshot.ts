@@ -23,8 +23,8 @@ import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
 import { joinIncarnation } from './join-incarnation.ts';
 import type { RepairRoom } from './make-room.ts';
-import type { FileRepair } from './repair-files.ts';
 import type { Disk } from './start-dependencies.ts';
+import type { StartupFileRepair } from './startup-file-repair.ts';
 
 interface Installation {
   readonly repairCause: RepairCause;
@@ -32,7 +32,7 @@ interface Installation {
   /** What the other members of this incarnation have on their disks. */
   readonly disks: readonly DiskReport[];
   readonly incarnationId: number;
-  readonly files: FileRepair;
+  readonly files: StartupFileRepair;
   readonly room: RepairRoom;
   /** Whether the old data may be deleted before the new data is complete. */
   readonly mayDiscard: boolean;

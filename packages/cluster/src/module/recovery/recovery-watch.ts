@@ -28,10 +28,10 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 import { purgeRetired } from './install-snapshot.ts';
 import { joinIncarnation } from './join-incarnation.ts';
 import type { RecoveryProbe } from './recovery-probe.ts';
-import { otherArchives } from './repair-files.ts';
 import { canRepair, requestInstall } from './repair-member.ts';
 import { answerRewriteRequests } from './rewrite-files.ts';
 import { REPAIR_SUBJECT } from './start-dependencies.ts';
+import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;

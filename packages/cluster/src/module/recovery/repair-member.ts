@@ -22,9 +22,9 @@ import type { InspectedDisk } from './inspect-disk.ts';
 import { installSnapshot } from './install-snapshot.ts';
 import { RepairRoom } from './make-room.ts';
 import { ofIncarnation } from './recovery-probe.ts';
-import { FileRepair } from './repair-files.ts';
 import type { Disk } from './start-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
+import { StartupFileRepair } from './startup-file-repair.ts';
 
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
@@ -64,7 +64,7 @@ export function* repairMember(
   { intactFiles, lackingFiles }: InspectedDisk,
 ): Task<boolean> {
   const { memberFiles } = disk;
-  const files = new FileRepair(disk, intactFiles);
+  const files = new StartupFileRepair(disk, intactFiles);
   const room = new RepairRoom(disk);
   const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
   const nextProbe = member.beginProbes({ hasLostData: repairCause.kind !== 'EMPTY' }, repairCause);

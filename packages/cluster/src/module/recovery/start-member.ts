@@ -34,7 +34,7 @@ import { findLacking, lackText, neededStretches, serviceFilesDirectory } from '.
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
 import { incompleteText } from '../../recordings/copy-files.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
-import { CONNECT_LIMIT_NS } from '../../recordings/mend-file.ts';
+import { CONNECT_LIMIT_NS } from '../../recordings/repair-blocks.ts';
 import { sweepCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
@@ -54,12 +54,12 @@ import { createLog } from './install-snapshot.ts';
 import { findIncarnation } from './join-incarnation.ts';
 import { RecoveryProbe } from './recovery-probe.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
-import { FileRepair } from './repair-files.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
 import { snapshotsInTheWay } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
 import { type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { StartingMember } from './starting-member.ts';
+import { StartupFileRepair } from './startup-file-repair.ts';
 
 /** A disk that damages each new copy must not be filled with them. */
 const MAX_INSTALL_COUNT = 3;
@@ -224,7 +224,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: Ins
   }
   disk.readiness.report(REPAIR_SUBJECT, `it is being repaired: ${reason}`);
   try {
-    const { incomplete } = yield* new FileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
+    const { incomplete } = yield* new StartupFileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
     if (incomplete[0] !== undefined) {
       const text = `${incompleteText(incomplete[0])}; the log before them writes damaged blocks again`;
       const positions = yield* snapshotsInTheWay(disk, log, incomplete);
@@ -272,7 +272,7 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   }
   onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));
   readiness.report(REPAIR_SUBJECT, `it is being repaired: ${lackingFiles.reason}`);
-  const isComplete = yield* polling(member, new FileRepair(disk, intactFiles).complete(lackingFiles.lists));
+  const isComplete = yield* polling(member, new StartupFileRepair(disk, intactFiles).complete(lackingFiles.lists));
   return isComplete ? yield* inspect() : info;
 }
 

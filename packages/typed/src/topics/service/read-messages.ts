@@ -145,7 +145,7 @@ export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace
 export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
   if (firstOffset === null) {
-    reader.askAgain(); // an operator may have mended another member since it was last asked
+    reader.askAgain(); // an operator may have repaired another member since it was last asked
     return { damage: [], nextOffset: 0, firstOffset: log.firstOffset, endOffset: log.nextOffset };
   }
   const damage: Damage[] = [];

@@ -14,7 +14,7 @@ import {
 import { formatFileList, inspectFile, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { fetchFile, SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
-import { mendFile } from './mend-file.ts';
+import { repairBlocks } from './repair-blocks.ts';
 
 const { clock, files } = new SimulatedWorld(1).platform('member');
 
@@ -69,12 +69,12 @@ function holesOf(bytes: Buffer): string {
   return blocks.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
 }
 
-function mend(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsProof = false) {
+function repair(file: ListedFile, local: Buffer, copies: readonly Buffer[], needsProof = false) {
   files.createDirectories('/files');
   files.write('/files/a.dat', local);
   const target = { files, directory: '/files', serviceId: 0, file, needsProof };
   // The simulated sync would need time, and comes after all writes.
-  for (const step of mendFile(poolOf(copies), target, run(inspectFile(files, '/files', file)).damaged)) {
+  for (const step of repairBlocks(poolOf(copies), target, run(inspectFile(files, '/files', file)).damaged)) {
     if (step === 'SYNC_FILES') {
       break;
     }
@@ -116,9 +116,9 @@ it('exactly the blocks stay damaged that no copy has intact', () => {
     });
     const has = (copy: Buffer, { from, to }: ByteRange) => copy.subarray(from, to).equals(bytes.subarray(from, to));
     const lost = ranges.filter((range) => !copies.some((copy) => has(copy, range)));
-    const mended = mend(file, copies[0] as Buffer, copies.slice(1));
-    expect(mended.left).toEqual(lost.reduce(withRange, []));
-    expect(ranges.filter((range) => !has(mended.bytes, range))).toEqual(lost);
+    const repaired = repair(file, copies[0] as Buffer, copies.slice(1));
+    expect(repaired.left).toEqual(lost.reduce(withRange, []));
+    expect(ranges.filter((range) => !has(repaired.bytes, range))).toEqual(lost);
   });
   fc.assert(property, { numRuns: 60, seed: Number(process.env.SEED ?? 1) });
 });
@@ -128,17 +128,17 @@ describe.each(['TWO', 'a longer second block'])('another incarnation, which goes
   const other = build(['one', second, 'three', 'four', 'five']);
 
   it('gives only the blocks that both have', () => {
-    expect(mend(ours.file, flipped(ours.bytes, 17), [other.bytes], true).left).toEqual([]);
+    expect(repair(ours.file, flipped(ours.bytes, 17), [other.bytes], true).left).toEqual([]);
     for (const local of [flipped(ours.bytes, 36), flipped(ours.bytes, 56), ours.bytes.subarray(0, 19)]) {
-      expect(mend(ours.file, local, [other.bytes], true).bytes).toEqual(local);
-      expect(mend(ours.file, local, [build(['one', second]).bytes], true).bytes).toEqual(local);
-      expect(mend(ours.file, local, [other.bytes, ours.bytes]).bytes).toEqual(ours.bytes);
+      expect(repair(ours.file, local, [other.bytes], true).bytes).toEqual(local);
+      expect(repair(ours.file, local, [build(['one', second]).bytes], true).bytes).toEqual(local);
+      expect(repair(ours.file, local, [other.bytes, ours.bytes]).bytes).toEqual(ours.bytes);
     }
   });
 
   it('is replaced where a member has it', () => {
     for (const local of [other.bytes, build(['one', second]).bytes]) {
-      expect(mend(ours.file, local, [ours.bytes]).bytes.subarray(0, ours.file.length)).toEqual(ours.bytes);
+      expect(repair(ours.file, local, [ours.bytes]).bytes.subarray(0, ours.file.length)).toEqual(ours.bytes);
     }
   });
 
@@ -149,9 +149,9 @@ describe.each(['TWO', 'a longer second block'])('another incarnation, which goes
   });
 });
 
-it('a stretch that is too long for the memory is mended too', () => {
+it('a stretch that is too long for the memory is repaired too', () => {
   const { bytes, file } = build(Array.from({ length: 50 }, (_, index) => Buffer.alloc(1024 ** 2, index)));
-  expect(mend(file, Buffer.alloc(0), [bytes]).left).toEqual([]);
+  expect(repair(file, Buffer.alloc(0), [bytes]).left).toEqual([]);
 });
 
 it('a fetch delivers zeros for what is given up or missing, and names only the missing', () => {

@@ -33,7 +33,7 @@ import {
 import { restartRequest } from '../protocol/restart-request.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource, MemberArchive } from '../recordings/file-sources.ts';
-import { CONNECT_LIMIT_NS, mendFile } from '../recordings/mend-file.ts';
+import { CONNECT_LIMIT_NS, repairBlocks } from '../recordings/repair-blocks.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { FileStore, StoredFile } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
@@ -47,7 +47,7 @@ const SHORTEST_PAUSE_NS = 1.5e9;
 const LONGEST_PAUSE_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 
-interface FileMenderDependencies {
+interface OnlineFileRepairDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files'>;
   readonly config: { readonly serviceId: number; readonly clusterDirectoryName: string };
   readonly store: FileStore;
@@ -93,16 +93,16 @@ class UnverifiedFile {
   }
 }
 
-export class FileMender implements DamageListener {
+export class OnlineFileRepair implements DamageListener {
   /** Those of the other members. The consensus module names them. */
   archives: readonly MemberArchive[] = [];
   /** When the next round begins. */
   dueNs = Number.POSITIVE_INFINITY;
-  readonly #dependencies: FileMenderDependencies;
+  readonly #dependencies: OnlineFileRepairDependencies;
   readonly #unverifiedFiles = new Map<string, UnverifiedFile>();
   #round: Task<void> | undefined;
 
-  constructor(dependencies: FileMenderDependencies) {
+  constructor(dependencies: OnlineFileRepairDependencies) {
     this.#dependencies = dependencies;
   }
 
@@ -149,7 +149,7 @@ export class FileMender implements DamageListener {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
       } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
-        this.#retryNow(known); // an operator has mended it
+        this.#retryNow(known); // an operator has repaired it
       }
     }
   }
@@ -314,7 +314,7 @@ export class FileMender implements DamageListener {
     try {
       const { serviceId } = config;
       const target = { files: platform.files, directory: store.directory, serviceId, file: file.written, isRetry };
-      const { problems, writtenLength } = yield* mendFile(pool, target, unverified.damaged);
+      const { problems, writtenLength } = yield* repairBlocks(pool, target, unverified.damaged);
       if (writtenLength > 0) {
         yield* this.#check(unverified, true);
       }

@@ -26,7 +26,7 @@ export function otherArchives({
     .map((member) => ({ ...memberSource(config, archive, member), memberId: member.id }));
 }
 
-export class FileRepair {
+export class StartupFileRepair {
   readonly #disk: Disk;
   readonly #copier: FileCopier;
   #lastFailure = '';

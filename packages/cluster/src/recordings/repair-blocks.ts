@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes intact blocks over the damaged stretches of a file, in place. A crash leaves each block mended or still
+ * Writes intact blocks over the damaged stretches of a file, in place. A crash leaves each block repaired or still
  * damaged. See ADR 261.
  */
 import { writeOverBadSectors } from '@aeron/archive/internal';
@@ -18,7 +18,7 @@ const HELD_LENGTH = 48 * 1024 ** 2;
 /** A member that can serve without a block waits this long for a source. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
-interface MendedFile extends FetchedFile {
+interface RepairTarget extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
   /** The sources may be of any incarnation, so only blocks that lead to a known checksum are taken. */
@@ -27,18 +27,18 @@ interface MendedFile extends FetchedFile {
   readonly onBadSector?: () => void;
 }
 
-export interface Mended extends Pick<Fetched, 'missing' | 'problems'> {
+export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
   readonly writtenLength: number;
 }
 
 /** Ends when what it has written is durable. @throws Error if the local disk fails. */
-export function* mendFile(pool: SourcePool, target: MendedFile, damaged: readonly Stretch[]): Task<Mended> {
+export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: readonly Stretch[]): Task<RepairResult> {
   const { directory, file, files } = target;
   const path = filePath(directory, file.name);
   const isNew = files.kind(path) === 'none';
-  let result: Mended = { missing: [], problems: new Map(), writtenLength: 0 };
+  let result: RepairResult = { missing: [], problems: new Map(), writtenLength: 0 };
   for (const stretch of damaged) {
-    const { missing, problems, writtenLength } = yield* mendStretch(pool, target, stretch);
+    const { missing, problems, writtenLength } = yield* repairStretch(pool, target, stretch);
     result = {
       missing: [...result.missing, ...missing],
       problems: new Map([...result.problems, ...problems]),
@@ -56,14 +56,14 @@ export function* mendFile(pool: SourcePool, target: MendedFile, damaged: readonl
   return result;
 }
 
-function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): Task<Mended> {
+function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch): Task<RepairResult> {
   const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
   if (fetched.isPrefixForeign) {
     // Either the blocks before the stretch or the sources are of another incarnation. The checksum at the end decides.
     const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
     const wider = { ...stretch, from, previousChecksum: undefined };
-    const mended = yield* mendStretch(pool, { ...target, needsProof: true }, wider);
-    return mended.missing.length === 0 ? mended : { ...fetched, writtenLength: 0 };
+    const repaired = yield* repairStretch(pool, { ...target, needsProof: true }, wider);
+    return repaired.missing.length === 0 ? repaired : { ...fetched, writtenLength: 0 };
   }
   const provenFrom = stretch.checksum === undefined ? stretch.to : (fetched.missing.at(-1)?.to ?? stretch.from);
   const from = target.needsProof ? provenFrom : stretch.from;
@@ -90,7 +90,7 @@ function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): T
 }
 
 /** Fetches a stretch until no source of another incarnation has had a part in it. */
-function* hold(pool: SourcePool, target: MendedFile, stretch: Stretch) {
+function* hold(pool: SourcePool, target: RepairTarget, stretch: Stretch) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];
     let heldEnd = stretch.from;
