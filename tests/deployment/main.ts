@@ -123,8 +123,8 @@ async function tryNextBuild(scene: Scene, manager: Manager, bundler: Bundler, is
     writeFile(project, 'next.config.mjs', "export default { output: 'standalone' };");
   }
   assert.doesNotMatch(shell(project, `${commandOf('next')} ${flagsOf(bundler)} 2>&1`), /warning|critical/i);
-  const lacksLinks = manager === 'pnpm' && bundler === 'turbopack';
-  const outcome = lacksLinks ? (isExternal ? 'slowChecksums' : 'noThreads') : 'complete';
+  const hasNoLinks = manager === 'pnpm' && bundler === 'turbopack';
+  const outcome = hasNoLinks ? (isExternal ? 'slowChecksums' : 'noThreads') : 'complete';
   await shipped(project, '.next/standalone', (place) => tryNextServer(scene, place, outcome, 'server.js'));
   if (manager === 'npm') {
     await tryNextServer(scene, { folder: project, environment }, 'complete', NEXT_PROGRAM, 'start');

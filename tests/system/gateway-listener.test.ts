@@ -139,9 +139,9 @@ describe('tokens', () => {
 
   it('that are forged, expired or of the wrong kind open no session', async () => {
     const [own, foreign] = [await newProvider(), await newProvider()];
-    const unfit = [newKey('node', 'member'), newKey('copy', 'replica'), newKey('member'), newKey('far 10.1.1.1')];
+    const unusable = [newKey('node', 'member'), newKey('copy', 'replica'), newKey('member'), newKey('far 10.1.1.1')];
     const { open, page, sessions, errors } = await start({
-      peersFile: write('unfit', [shop, eve, ...unfit].map(({ line }) => line).join('')),
+      peersFile: write('unusable', [shop, eve, ...unusable].map(({ line }) => line).join('')),
       provider: providerAt(write('jwks', own.keys)),
     });
     const mixed = (...tokens: string[]) => tokens.map((token, index) => token.split('.')[index]).join('.');
@@ -161,7 +161,7 @@ describe('tokens', () => {
       newKey('shop').token,
       mixed(shop.token, eve.token, eve.token),
       mixed(shop.token, shop.issue(9 * HOUR_MS), shop.token),
-      ...unfit.map(({ token }) => token),
+      ...unusable.map(({ token }) => token),
       foreign.sign(),
       new UnsecuredJWT(own.claims).encode(),
       new SignJWT(own.claims).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(own.keys)),

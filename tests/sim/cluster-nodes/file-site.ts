@@ -54,7 +54,7 @@ export class FileSite {
   }
 
   /** The lines of the trace that match. */
-  notes(pattern: RegExp): string[] {
+  reports(pattern: RegExp): string[] {
     return this.#trace.filter((line) => pattern.test(line));
   }
 

@@ -51,9 +51,9 @@ it('members and a standby repair one file from each other while they run, also w
     followers[0].disk.cut(pathOf('a1'), 15_000);
     followers[1].disk.spoil(pathOf('a2'), 69_999);
     await site.append('a', 70_000, 3);
-    await cluster.until(() => site.notes(/is repaired/).length === 7, 5000);
+    await cluster.until(() => site.reports(/is repaired/).length === 7, 5000);
     await site.expectWhole();
-    expect(site.notes(/is damaged|stays damaged/)).toHaveLength(7);
+    expect(site.reports(/is damaged|stays damaged/)).toHaveLength(7);
     expect(cluster.nodes.map(damagedLength)).toEqual([0, 0, 0, 0]);
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
@@ -67,7 +67,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     await site.append('new', 500);
     await site.fillLog();
     await cluster.snapshot();
-    await cluster.until(() => site.notes(/retention/).length >= 6);
+    await cluster.until(() => site.reports(/retention/).length >= 6);
     for (const node of cluster.nodes) {
       node.disk.flip(pathOf('a'), 25_000);
       node.disk.flip(pathOf('new'), 100);
@@ -85,7 +85,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     await site.call('give-up new 0 500');
     cluster.setCalmStep(50);
     await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 0), 15_000);
-    expect(site.notes(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
+    expect(site.reports(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
     await site.append('new', 100);
     await cluster.snapshot();
     wiped.wipeDisk();
@@ -112,7 +112,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
     await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 10_000), 5000);
     expect(await repair(site.followers[0])).toMatch(/^0 /);
     cluster.setCalmStep(50);
-    await cluster.until(() => site.notes(/is repaired/).length === 3, 15_000);
+    await cluster.until(() => site.reports(/is repaired/).length === 3, 15_000);
     await site.expectWhole();
   }));
 
@@ -125,11 +125,11 @@ it('damage that a backup reports restarts no member, until one reads it and writ
     cluster.nodes.map(({ disk }) => disk.flip(pathOf('a'), 99));
     expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^1 /);
     await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 1000), 5000);
-    await cluster.throughout(2000, () => expect(site.notes(/must restart/)).toEqual([]));
+    await cluster.throughout(2000, () => expect(site.reports(/must restart/)).toEqual([]));
     expect(site.holes(followers[0], 'a')).toBe('0-1000');
     expect(damageAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
     cluster.setCalmStep(50);
-    await cluster.until(() => site.notes(/is repaired/).length === 2, 30_000);
+    await cluster.until(() => site.reports(/is repaired/).length === 2, 30_000);
     await site.expectWhole();
   }));
 
@@ -166,7 +166,7 @@ it('a member alone starts and goes on without its files, and the advised repair 
     site.call('check a').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toContain('cluster-tool /data/cluster repair BACKUP_DIR');
-    expect(site.notes(/force-new-cluster|must restart/)).toEqual([]);
+    expect(site.reports(/force-new-cluster|must restart/)).toEqual([]);
     expect(await repair(leader)).toMatch(/^1 .*repairedLength=210000 damagedLength=100/s);
     await cluster.recover();
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
@@ -181,10 +181,10 @@ it('members whose entry needs a block without any copy wait, and go on after a r
       node.disk.flip(pathOf('a'), 25_000);
     }
     site.call('check a').catch(() => undefined);
-    await cluster.until(() => site.notes(/newer snapshots. To repair it from a backup/).length >= 2);
+    await cluster.until(() => site.reports(/newer snapshots. To repair it from a backup/).length >= 2);
     cluster.setCalmStep(50);
-    await cluster.throughout(5000, () => expect(site.notes(/must restart/).length).toBeLessThanOrEqual(6));
-    expect(site.notes(/force-new-cluster/)).toEqual([]);
+    await cluster.throughout(5000, () => expect(site.reports(/must restart/).length).toBeLessThanOrEqual(6));
+    expect(site.reports(/force-new-cluster/)).toEqual([]);
     expect(await repair(leader)).toMatch(/^0 /);
     await site.expectWhole();
   }));

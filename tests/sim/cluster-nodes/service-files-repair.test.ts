@@ -19,7 +19,7 @@ it('a start copies only the missing and the short file, and keeps its snapshots 
     node.disk.delete(pathOf('a'));
     node.disk.cut(pathOf('a1'), 69_000);
     expect(await copiesOf(site, node)).toEqual(['a.dat', 'a1.dat']);
-    expect(site.notes(/has copied/)).toEqual([
+    expect(site.reports(/has copied/)).toEqual([
       expect.stringContaining('files of its services: fileCount=2 length=80000'),
     ]);
   }));
@@ -41,7 +41,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await cluster.snapshot();
     await cluster.until(() => [site.leader, wiped].every((node) => !site.has(node, 'gone')));
     expect(await copiesOf(site, behind)).toEqual(['a.dat', 'new.dat']);
-    expect(site.notes(/has copied files/).at(-1)).toContain('fileCount=2 length=600020');
+    expect(site.reports(/has copied files/).at(-1)).toContain('fileCount=2 length=600020');
     await cluster.until(() => !site.has(behind, 'gone'));
     cluster.addNode().start();
     await site.expectWhole();
@@ -112,7 +112,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
     }
     cluster.setCalmStep(50);
     await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: blocks are not intact')), 130_000);
-    await cluster.until(() => site.notes(/is repaired/).length === 2);
+    await cluster.until(() => site.reports(/is repaired/).length === 2);
     await site.expectWhole();
   }));
 
@@ -133,7 +133,7 @@ it('members that each lack other files repair each other, in whatever order they
       await cluster.until(() => hasReported(node, 'member 2: it could not be reached'));
     }
     await cluster.recover();
-    await cluster.until(() => site.notes(/is repaired/).length === 3);
+    await cluster.until(() => site.reports(/is repaired/).length === 3);
     await site.expectWhole();
   }));
 

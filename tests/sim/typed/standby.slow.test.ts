@@ -14,7 +14,7 @@ import { QUERY } from '../../../packages/services/src/wire/envelope.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);
-/** A heartbeat interval, the pace of commit positions, and some duty cycles. */
+/** A heartbeat interval, the time for which commit positions are coalesced, and some duty cycles. */
 const IDLE_AGE_MS = 450;
 
 const counter = defineService({ version: 1, state: { counts: table<number>() }, events: { added: v.number() } })

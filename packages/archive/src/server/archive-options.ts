@@ -73,7 +73,7 @@ export function planArchive(options: ArchiveOptions): ArchivePlan {
   const defaults = hasThreads ? {} : { 'aeron.archive.threading.mode': 'SHARED' };
   const sources = { options: settings, environment, properties: { ...defaults, ...properties } };
   const config = resolveArchiveConfig(sources, platform);
-  refuseUnfit(config, options);
+  refuseUnusable(config, options);
   const onError: ErrorHandler = errorHandler ?? ((error) => notice(`archive: ${error.message}`));
   const dependencies = hasThreads ? options : withoutThreads(config, options, notice);
   return {
@@ -101,11 +101,11 @@ function withoutThreads(
   return { ...dependencies, callingThread: 'guest' };
 }
 
-function refuseUnfit({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
-  const unfit = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
-  if (unfit !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
+function refuseUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveDependencies): void {
+  const unusable = LOCAL_DEPENDENCIES.find((name) => dependencies[name] !== undefined);
+  if (unusable !== undefined && threadingMode !== 'INVOKER' && dependencies.callingThread === undefined) {
     const advice = 'set callingThread, or threadingMode=INVOKER';
-    throw new ConfigurationError(`${unfit} can't be passed to the archive's thread: ${advice}`);
+    throw new ConfigurationError(`${unusable} can't be passed to the archive's thread: ${advice}`);
   }
   if (dependencies.driverAgentInvoker !== undefined && threadingMode !== 'INVOKER') {
     throw new ConfigurationError(`driverAgentInvoker needs threadingMode=INVOKER: threadingMode=${threadingMode}`);

@@ -23,8 +23,8 @@ export function beginEpoch(
   return { epoch: record.generation + 1, spans };
 }
 
-/** Notes damage for good. */
-export function noteDamage(catalog: Catalog, descriptor: RecordingDescriptor, found: Damage): void {
+/** Marks a recording as damaged, permanently. */
+export function markDamaged(catalog: Catalog, descriptor: RecordingDescriptor, found: Damage): void {
   const record = commitRecordOf(catalog, descriptor);
   const damaged = { ...record, damage: joinDamage(record.damage, found) };
   catalog.commitRecords.load(damaged); // clients must learn of it even if the disk takes no writes

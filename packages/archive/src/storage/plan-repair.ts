@@ -29,7 +29,9 @@ const END_ROWS = {
   // The catalog reached the disk before the last frames did.
   TAIL_LOST: (info) => {
     const isShort = info.intactPosition < info.descriptor.stopPosition;
-    return isShort && info.mayLackBlocks && (!info.isProtected || info.isTailTorn) ? info.intactPosition : undefined;
+    return isShort && info.mayHaveMissingBlocks && (!info.isProtected || info.isTailTorn)
+      ? info.intactPosition
+      : undefined;
   },
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInfo) => number | undefined>;
@@ -79,15 +81,15 @@ export interface ProtectedPlan extends End {
  * For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found.
  */
 export function planPlainRepair(info: PlainInfo): PlainPlan {
-  const { descriptor, mark, mayLackBlocks, lastSegmentPosition } = info;
+  const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
   // After a kill, the search begins in the last segment file, so it also cuts at damage in data that was synced.
-  if (mark !== undefined && mayLackBlocks) {
+  if (mark !== undefined && mayHaveMissingBlocks) {
     assertKeeps(info, end, mark.durablePosition);
   }
   const mayHaveRemains =
-    wasActive(info) || mayLackBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
+    wasActive(info) || mayHaveMissingBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
   return { ...end, ...planSync(info, stopPosition), mayHaveRemains };
 }
 

@@ -28,7 +28,7 @@ let frameBuffer: AtomicBuffer | undefined;
 export interface CommonInfo {
   readonly descriptor: RecordingDescriptor;
   /** Whether unsynced writes may be lost, because the machine may have gone down. */
-  readonly mayLackBlocks: boolean;
+  readonly mayHaveMissingBlocks: boolean;
   /** The end of the whole frames. For a recording that needed no search, it is the stop position. */
   readonly intactPosition: number;
 }
@@ -44,7 +44,7 @@ export interface PlainInfo extends CommonInfo {
 }
 
 /** What the catalog and the commit file say about a protected recording. */
-export interface RestartInfo extends Pick<CommonInfo, 'mayLackBlocks'> {
+export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
   /** Whether nothing beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
   /** The state of the confirmation in the commit file. */
@@ -77,13 +77,16 @@ export function inspectPlain(
   checksum: Checksum | undefined,
 ): PlainInfo {
   const { descriptor, mark, boot, lastSegmentPosition } = known;
-  const mayLackBlocks = mark !== undefined && mark.boot !== boot;
+  const mayHaveMissingBlocks = mark !== undefined && mark.boot !== boot;
   let end: IntactEnd = { position: descriptor.stopPosition, damage: undefined };
-  if (descriptor.stopPosition === NULL_POSITION || (mayLackBlocks && mark.durablePosition < descriptor.stopPosition)) {
-    const from = mayLackBlocks ? mark.durablePosition : lastSegmentPosition;
-    end = findIntactEnd(store, descriptor, from, mayLackBlocks, checksum);
+  if (
+    descriptor.stopPosition === NULL_POSITION ||
+    (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
+  ) {
+    const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
+    end = findIntactEnd(store, descriptor, from, mayHaveMissingBlocks, checksum);
   }
-  return { ...known, isProtected: false, mayLackBlocks, intactPosition: end.position, flaw: end.damage };
+  return { ...known, isProtected: false, mayHaveMissingBlocks, intactPosition: end.position, flaw: end.damage };
 }
 
 export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartInfo): ProtectedInfo {
@@ -93,7 +96,7 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const lastConfirmed = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
   const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
   // All writes of a stopped recording have ended, so only a machine that went down can have torn them.
-  const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayLackBlocks;
+  const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // A frame after the end with a known epoch is normally left from a truncation. But if the overruled copy of the entry
@@ -173,7 +176,7 @@ export interface IntactEnd {
  * tells which blocks were never written. Where it does not, a page of zeros is doubtful, unless a checksum decides.
  *
  * @param from the walk begins here, or at the start of the recording if that is later.
- * @param mayLackBlocks after a power failure any frame may lack a part, after a kill only the last one.
+ * @param mayHaveMissingBlocks after a power failure any frame may lack a part, after a kill only the last one.
  * @param checksum that the frames were recorded with, if any.
  * @returns also the end of the last frame that was looked at.
  */
@@ -181,14 +184,14 @@ export function findIntactEnd(
   store: SegmentStore,
   recording: RecordingDescriptor,
   from: number,
-  mayLackBlocks = false,
+  mayHaveMissingBlocks = false,
   checksum?: Checksum,
 ): IntactEnd & { readonly frameEnd: number } {
   frameBuffer ??= createFrameBuffer();
   const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
   let doubtfulPosition: number | undefined;
   try {
-    while (!(mayLackBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {
+    while (!(mayHaveMissingBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {
       doubtfulPosition = isDoubtful(frame, checksum) ? frame.position : undefined;
     }
   } finally {

@@ -183,7 +183,7 @@ describe('the tables of a repair', () => {
     descriptor: stoppedAt(-1),
     mark: markOf(BOOT),
     boot: BOOT,
-    mayLackBlocks: false,
+    mayHaveMissingBlocks: false,
     lastSegmentPosition: 0,
     intactPosition: 2048,
     flaw: undefined,
@@ -197,7 +197,7 @@ describe('the tables of a repair', () => {
     confirmation: 'intact',
     commitFileGeneration: 3,
     overruled: undefined,
-    mayLackBlocks: false,
+    mayHaveMissingBlocks: false,
     intactPosition: 2048,
     lastConfirmed: range(1024),
     tail: range(2048, 'the data is missing'),
@@ -205,7 +205,7 @@ describe('the tables of a repair', () => {
     laterFramePosition: undefined,
     shortSegment: undefined,
   };
-  const afterPowerLoss = { mark: markOf(5), mayLackBlocks: true };
+  const afterPowerLoss = { mark: markOf(5), mayHaveMissingBlocks: true };
   const stopped = { descriptor: stoppedAt(4096), lastConfirmed: undefined };
 
   it.each<[string, Partial<PlainInfo>, object]>([
@@ -213,7 +213,7 @@ describe('the tables of a repair', () => {
     ['ACTIVE', { intactPosition: 2 ** 28 }, { rewritePosition: undefined, isDurable: false }],
     [
       'ACTIVE',
-      { intactPosition: 2 ** 28, mark: markOf(FAILED_SYNC_BOOT), mayLackBlocks: true },
+      { intactPosition: 2 ** 28, mark: markOf(FAILED_SYNC_BOOT), mayHaveMissingBlocks: true },
       { rewritePosition: 1024 },
     ],
     ['ACTIVE', { mark: undefined }, { rewritePosition: undefined, isDurable: false }],
@@ -230,7 +230,7 @@ describe('the tables of a repair', () => {
 
   it.each<[string, Partial<ProtectedInfo>, number]>([
     ['ACTIVE', {}, 2048],
-    ['TAIL_LOST', { ...stopped, mayLackBlocks: true }, 2048],
+    ['TAIL_LOST', { ...stopped, mayHaveMissingBlocks: true }, 2048],
     ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
   ])('end a protected recording by the row %s, without damage', (row, info, stopPosition) => {
     expect(planProtectedRepair({ ...PROTECTED, ...info })).toEqual({ row, stopPosition, damageRows: [] });
@@ -242,7 +242,7 @@ describe('the tables of a repair', () => {
     ['CONFIRMED_DAMAGED', flawed, 512, 'damaged', 2048],
     ['CONFIRMED_DAMAGED', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],
     ['TAIL_DAMAGED', { isTailTorn: false }, 2048, 'unknown', 2048],
-    ['TAIL_DAMAGED', { ...stopped, mayLackBlocks: true, isTailTorn: false }, 2048, 'damaged', 4096],
+    ['TAIL_DAMAGED', { ...stopped, mayHaveMissingBlocks: true, isTailTorn: false }, 2048, 'damaged', 4096],
     ['COMMIT_FILE_LOST', { confirmation: 'damaged' }, 2048, 'unknown', 2048],
     ['COMMIT_FILE_LOST', { confirmation: 'blank' }, 2048, 'unknown', 2048],
     ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
@@ -286,7 +286,7 @@ describe('the tables of a repair', () => {
       );
       const record = { descriptor, durablePosition, generation: 3, spans: [] };
       const plan = planProtectedRepair(
-        inspectProtected(store, record, { ...PROTECTED, mayLackBlocks: random.chance(0.5) }),
+        inspectProtected(store, record, { ...PROTECTED, mayHaveMissingBlocks: random.chance(0.5) }),
       );
       for (const row of [plan.row, ...plan.damageRows]) {
         rows.add(row);

@@ -158,7 +158,7 @@ class Recovery {
     const found = this.#dependencies.commitFiles?.get(recordingId);
     const current = { ...record, durablePosition };
     const details = inspectProtected(this.#store, current, {
-      mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
+      mayHaveMissingBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
       confirmation: found?.confirmation ? 'intact' : found?.isBlank === false ? 'damaged' : 'blank',

@@ -5,7 +5,7 @@ import type { ConsensusSettings } from './member-setup.ts';
 export const MOST_BALLOT_DOUBLINGS = 3;
 const MOST_PAUSE_DOUBLINGS = 16;
 /** A leader that has failed stays the last choice for this many heartbeat timeouts. */
-const UNFIT_TIMEOUTS = 6;
+const DEGRADED_TIMEOUTS = 6;
 /** If it is chosen all the same, it bears with its slow disk for this many. */
 const LAST_RESORT_TIMEOUTS = 60;
 
@@ -14,7 +14,7 @@ export class Backoff {
   #failureCount = 0;
   #expiredBallotCount = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
-  #unfitUntilMs = Number.NEGATIVE_INFINITY;
+  #degradedUntilMs = Number.NEGATIVE_INFINITY;
   #lastResortUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(settings: ConsensusSettings) {
@@ -40,7 +40,7 @@ export class Backoff {
   }
 
   hasFailedAsLeader(nowMs: number): boolean {
-    return nowMs < this.#unfitUntilMs;
+    return nowMs < this.#degradedUntilMs;
   }
 
   /** Whether leadership has come back to this member, because the others did even worse. */
@@ -63,7 +63,7 @@ export class Backoff {
   }
 
   onFailureAsLeader(nowMs: number): void {
-    this.#unfitUntilMs = nowMs + UNFIT_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
+    this.#degradedUntilMs = nowMs + DEGRADED_TIMEOUTS * this.#settings.leaderHeartbeatTimeoutMs;
   }
 
   forgetFailures(): void {

@@ -4,10 +4,10 @@ import { isFinishingTerm } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
+  APPEND_POSITION_DEGRADED,
   APPEND_POSITION_DISK_SHIFT,
   APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
-  APPEND_POSITION_UNFIT,
   type CommitPosition,
   type LeadershipTransfer,
   type NewLeadershipTerm,
@@ -96,7 +96,7 @@ export function reportPosition(
     flags:
       flags |
       (isBusy ? APPEND_POSITION_BUSY : 0) |
-      (member.isUnfit ? APPEND_POSITION_UNFIT | (member.diskLevel << APPEND_POSITION_DISK_SHIFT) : 0) |
+      (member.isDegraded ? APPEND_POSITION_DEGRADED | (member.diskLevel << APPEND_POSITION_DISK_SHIFT) : 0) |
       (hasHeardClient ? APPEND_POSITION_HEARD_CLIENT : 0),
   });
 }

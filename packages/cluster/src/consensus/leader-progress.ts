@@ -94,11 +94,12 @@ export function onFollowerPosition(member: Member, follower: Progress, position:
 }
 
 /**
- * An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever.
+ * A degraded member often has the longest log, and would win again. It waits while another one can win, but not for
+ * ever.
  */
 export function defersToOthers(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;
-  if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {
+  if (!member.isDegraded || settings.appointedLeaderId !== NULL_VALUE) {
     return false;
   }
   const hasRival = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
@@ -116,7 +117,7 @@ export function problemOf(member: Member): string | undefined {
     return `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve)`;
   }
   if (electionState === 'CANVASS') {
-    return lackOfVoters(member);
+    return missingVotersText(member);
   }
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
@@ -124,7 +125,7 @@ export function problemOf(member: Member): string | undefined {
   return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
 }
 
-function lackOfVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): string | undefined {
+function missingVotersText({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): string | undefined {
   const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
   if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
     return undefined;

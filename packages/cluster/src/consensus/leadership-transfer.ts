@@ -82,7 +82,7 @@ export function announceTransfer(member: Member): void {
 /**
  * No-op unless the leader can transfer leadership now, and a follower would do better.
  *
- * @param transfereeId a follower that does better even if it is unfit, or -1.
+ * @param transfereeId a follower that does better even if it is degraded, or -1.
  */
 export function transferToFitFollower(
   member: Member,
@@ -91,7 +91,7 @@ export function transferToFitFollower(
   transfereeId: number,
 ): void {
   const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
-  const isBetter = ({ isUnfit, memberId }: Progress): boolean => !isUnfit || memberId === transfereeId;
+  const isBetter = ({ isDegraded, memberId }: Progress): boolean => !isDegraded || memberId === transfereeId;
   if (refusal(member, request) === undefined && candidates(member, request).some(isBetter)) {
     transferLeadership(member, request, weakness);
   }
@@ -201,16 +201,17 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
 }
 
 /**
- * Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer.
+ * Degraded members are the last choice. Reference members are the second choice, because they ignore a
+ * LeadershipTransfer.
  */
 function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
   const { asLeader, peers } = member;
   const active = asLeader.voters.filter(
     (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
   );
-  const fit = active.filter(({ isUnfit }) => !isUnfit);
-  const own = fit.filter(({ memberId }) => !peers.get(memberId).isReference);
-  return [own, fit].find(({ length }) => length > 0) ?? active;
+  const healthy = active.filter(({ isDegraded }) => !isDegraded);
+  const own = healthy.filter(({ memberId }) => !peers.get(memberId).isReference);
+  return [own, healthy].find(({ length }) => length > 0) ?? active;
 }
 
 function awaitTransferee(member: Member): void {

@@ -11,10 +11,10 @@ import type { Member } from './member.ts';
 import {
   APPEND_POSITION_BUSY,
   APPEND_POSITION_CATCHUP,
+  APPEND_POSITION_DEGRADED,
   APPEND_POSITION_DISK_SHIFT,
   APPEND_POSITION_HEARD_CLIENT,
   APPEND_POSITION_NOT_JOINED,
-  APPEND_POSITION_UNFIT,
   type AppendPosition,
   type CanvassPosition,
   type CatchupPosition,
@@ -207,7 +207,7 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   }
   follower.confirmedPosition = logPosition;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
-  follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
+  follower.isDegraded = (flags & APPEND_POSITION_DEGRADED) !== 0;
   follower.diskLevel = Math.min((flags >> APPEND_POSITION_DISK_SHIFT) & 3, DISK_EXHAUSTED) as DiskLevel;
   if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0 && follower.isVoter) {
     member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);

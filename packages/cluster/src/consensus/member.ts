@@ -128,7 +128,7 @@ export class Member {
   }
 
   /** Another member would make a better leader. */
-  get isUnfit(): boolean {
+  get isDegraded(): boolean {
     return this.#diskLevel !== DISK_OK || this.backoff.hasFailedAsLeader(this.#nowMs);
   }
 

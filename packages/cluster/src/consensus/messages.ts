@@ -20,7 +20,7 @@ export const APPEND_POSITION_NOT_JOINED = 2;
 export const APPEND_POSITION_BUSY = 4;
 
 /** Flag of an AppendPosition: the member is low on disk space, or has lately failed as the leader. */
-export const APPEND_POSITION_UNFIT = 8;
+export const APPEND_POSITION_DEGRADED = 8;
 
 /** Flag of an AppendPosition: a client has sent the member a message since its last report. */
 export const APPEND_POSITION_HEARD_CLIENT = 16;

@@ -145,8 +145,8 @@ export function isTurnToLeave(memberIndex: number, memberCount: number, clusterT
 
 /** Whether a member with this log can't follow the other one, which has deleted the entries or terms in between. */
 function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
-  const lacksTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
-  return logStartPosition > end.logPosition || lacksTerms;
+  const isMissingTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
+  return logStartPosition > end.logPosition || isMissingTerms;
 }
 
 /**

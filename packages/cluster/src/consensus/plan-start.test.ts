@@ -93,7 +93,7 @@ describe('what member 1 with the disk id 10 does', () => {
   const begun = (memberId: number, ...diskIds: number[]) =>
     disk(memberId, { sourceId: 77, incarnationId: 8, initialMembers: diskIds.map((diskId) => ({ diskId })) });
   const ALONE = { memberId: 0, configuration: initialMembers('a') };
-  const EMPTY = { lack: 'EMPTY' } as const;
+  const EMPTY = { missingData: 'EMPTY' } as const;
   const RESTORED = { origin: ORIGIN };
   const STRANGER = { stranger: 'x:1' };
   const ONE_IN_REPAIR = {
@@ -110,7 +110,7 @@ describe('what member 1 with the disk id 10 does', () => {
     ['ALONE', { ...ALONE, incarnationId: 9, hasListened: false }, 'wait'],
     ['OWN_INCARNATION', { ...ALONE, incarnationId: 9 }, 'goOn 9'],
     ['OWN_INCARNATION', { incarnationId: 9, hasListened: false }, 'goOn 9'],
-    ['OWN_INCARNATION', { incarnationId: 9, lack: 'DAMAGED' }, 'repair 9'],
+    ['OWN_INCARNATION', { incarnationId: 9, missingData: 'DAMAGED' }, 'repair 9'],
     ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { incarnationId: 9 }), disk(2)] }, 'wait'],
     ['MAJORITY_LOST', ONE_IN_REPAIR, 'wait'],
     ['MAJORITY_LOST', { ...ONE_IN_REPAIR, leadershipTermId: 2 }, 'wait'],
@@ -159,7 +159,7 @@ describe('what member 1 with the disk id 10 does', () => {
       configuration: initialMembers('abc'),
       diskId: 10,
       randomId: 42,
-      lack: undefined,
+      missingData: undefined,
       isRejoinEnabled: true,
       hasListened: true,
       hasWaited: true,

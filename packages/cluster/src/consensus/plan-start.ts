@@ -190,7 +190,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** The id for an incarnation that this member begins. */
   readonly randomId: number;
   /** What the disk lacks, if other members are to supply it. */
-  readonly lack: RepairCause['kind'] | undefined;
+  readonly missingData: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
   /** Whether the member has listened for `aeron.cluster.bootstrap.delay`. */
   readonly hasListened: boolean;
@@ -222,8 +222,8 @@ const WAIT = { action: 'wait' } as const;
 const OWN_INCARNATION_ROWS = {
   // Any other member needs the votes of others, and so hears them before it serves.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
-  OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, lack }) =>
-    incarnationId !== NO_INCARNATION && { action: lack === undefined ? 'goOn' : 'repair', incarnationId },
+  OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
+    incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'goOn' : 'repair', incarnationId },
 } satisfies Record<string, Row>;
 
 const NEW_INCARNATION_ROWS = {
@@ -235,12 +235,14 @@ const NEW_INCARNATION_ROWS = {
     );
   },
   NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
-  RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, lack }) =>
-    hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
+  RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, missingData }) =>
+    hasReferenceMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   COUNTED: (info) => {
     const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
     const initialDiskIds = begun?.initialMembers.map(({ diskId }) => diskId) ?? [];
-    return info.lack === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, initialDiskIds };
+    return (
+      info.missingData === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, initialDiskIds }
+    );
   },
   // An earlier disk of this member may have voted in that incarnation, so it counts as one that has lost its disk.
   LATE: (info) => {
@@ -266,7 +268,7 @@ const NEW_INCARNATION_ROWS = {
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
     const isEnough = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
-    const begins = isVoter(info) && info.lack === undefined && isFirst && isEnough;
+    const begins = isVoter(info) && info.missingData === undefined && isFirst && isEnough;
     return begins ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
@@ -289,7 +291,7 @@ const NO_INCARNATION_ROWS = {
   // It asks the others for the incarnation while it runs.
   ASKS_LATER: (info) =>
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
-    info.lack === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
+    info.missingData === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
   FIRST_START: (info) => withIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
 } satisfies Record<string, Row>;
 
@@ -322,10 +324,17 @@ export function mayBootstrap(record: StartRecord): boolean {
  * all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
-  const { configuration, diskId, disks, hasReferenceMember, incarnationId, lack, leadershipTermId, memberId } = info;
+  const { configuration, diskId, disks, hasReferenceMember, incarnationId, missingData, leadershipTermId, memberId } =
+    info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
   const keptIds = disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
-  if (lack !== 'EMPTY' || incarnationId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(info)) {
+  if (
+    missingData !== 'EMPTY' ||
+    incarnationId !== undefined ||
+    hasReferenceMember ||
+    keptIds.length === 0 ||
+    !isVoter(info)
+  ) {
     return false;
   }
   // The initial members store the id that they have computed at different times.
@@ -345,10 +354,10 @@ function withIncarnation(info: StartInfo, action: 'bootstrap' | 'join', diskId: 
   if (incarnationId === undefined) {
     return WAIT;
   }
-  if (action === 'bootstrap' && incarnationId !== NO_INCARNATION && (info.lack ?? 'EMPTY') === 'EMPTY') {
+  if (action === 'bootstrap' && incarnationId !== NO_INCARNATION && (info.missingData ?? 'EMPTY') === 'EMPTY') {
     return { action, incarnationId };
   }
-  return { action: info.lack === undefined ? 'join' : 'repair', incarnationId };
+  return { action: info.missingData === undefined ? 'join' : 'repair', incarnationId };
 }
 
 function isAlone({ configuration, memberId }: StartInfo): boolean {

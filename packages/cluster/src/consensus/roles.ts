@@ -66,7 +66,7 @@ export class Progress {
   hasJoined = false;
   /** Whether it reads that log from a replay. */
   isCatchingUp = false;
-  isUnfit = false;
+  isDegraded = false;
   diskLevel: DiskLevel = DISK_OK;
   /** Whether it replays the log or takes a snapshot. */
   isBusy = false;

@@ -83,7 +83,7 @@ export class FileBlockReader {
   }
 
   /** Whether the last `runAt` has found bytes at this position, but no intact header. */
-  lacksHeaderAt(position: number): boolean {
+  isHeaderMissingAt(position: number): boolean {
     const window = this.#window;
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
   }

@@ -118,7 +118,7 @@ describe('a change in the background', () => {
   it.each([0, 1, 2])('is whole or absent after a power cut during the sync of file %i', (fileIndex) => {
     for (let seed = 0; seed < 8; seed++) {
       const { world, member, open } = begin(seed, fileIndex);
-      member.noteCommit(2048);
+      member.recordCommit(2048);
       world.losePower('member');
       expect([promisesOf(member), ...(fileIndex === 0 ? [promisesOf(start().member)] : [])]).toContain(
         promisesOf(open()),
@@ -129,7 +129,7 @@ describe('a change in the background', () => {
   it.each([0, 1, 2])('keeps a commit position from the sync of file %i when the process is killed', (fileIndex) => {
     const { member, open } = begin(1, fileIndex);
     member.syncCommit();
-    member.noteCommit(2048);
+    member.recordCommit(2048);
     expect(open().record.commitPosition).toBe(2048);
   });
 
@@ -202,11 +202,11 @@ it('keeps the commit position without a sync, and only until a change replaces i
   const { faults } = world.host('member').disk;
   const operations: string[] = [];
   faults.onCall = (operation) => void operations.push(operation);
-  member.noteCommit(640);
+  member.recordCommit(640);
   expect(operations).toEqual(['open', 'write']);
   const restarted = open();
   expect(restarted.record.commitPosition).toBe(640);
-  restarted.noteCommit(704);
+  restarted.recordCommit(704);
   restarted.change({ commitPosition: 0 });
   expect(open().record.commitPosition).toBe(0);
 });

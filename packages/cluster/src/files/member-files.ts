@@ -135,7 +135,7 @@ export class MemberFiles {
    *
    * @param position the log of this member must be durable up to there.
    */
-  noteCommit(position: number): void {
+  recordCommit(position: number): void {
     if (position <= this.#commitPosition) {
       return;
     }

@@ -23,7 +23,7 @@ export interface ListedFile extends FilePrefix {
 /** The files of a set of snapshots, by service id. */
 export type FileLists = readonly (readonly ListedFile[])[];
 
-export interface LackingFile extends FoundDamage {
+export interface IncompleteFile extends FoundDamage {
   readonly file: ListedFile;
 }
 
@@ -159,28 +159,32 @@ export function foundText({ damaged, problem }: FoundDamage): string {
 }
 
 /** Compares a directory with a snapshot that has counted there. It reads only files that are unverified or short. */
-export function* findLacking(files: Files, directory: string, listed: readonly ListedFile[]): Task<LackingFile[]> {
-  const lacking: LackingFile[] = [];
+export function* findIncompleteFiles(
+  files: Files,
+  directory: string,
+  listed: readonly ListedFile[],
+): Task<IncompleteFile[]> {
+  const incomplete: IncompleteFile[] = [];
   const names = listed.length === 0 ? undefined : namesOnDisk(files, directory);
   for (const [index, file] of listed.entries()) {
     const length = names?.dat.has(file.name) ? files.length(filePath(directory, file.name)) : 0;
     if (length < file.length || names?.unverified.has(file.name)) {
       const found = yield* inspectFile(files, directory, file);
       if (found.damaged.length > 0) {
-        lacking.push({ file, ...found });
+        incomplete.push({ file, ...found });
       }
     }
     if ((index + 1) % FILES_PER_STEP === 0) {
       yield 'CHECK_FILES';
     }
   }
-  return lacking;
+  return incomplete;
 }
 
 /** @returns undefined if nothing lacks. */
-export function lackText(directory: string, lacking: readonly LackingFile[]): string | undefined {
-  const [first] = lacking;
-  const more = lacking.length > 1 ? `; it is the first of fileCount=${lacking.length}` : '';
+export function missingDataText(directory: string, incomplete: readonly IncompleteFile[]): string | undefined {
+  const [first] = incomplete;
+  const more = incomplete.length > 1 ? `; it is the first of fileCount=${incomplete.length}` : '';
   return first && `${fileDamageText(directory, first.file.name, foundText(first))}${more}`;
 }
 

@@ -48,7 +48,7 @@ import type { StartedMember } from './recovery/start-member.ts';
 import { BackupRequests } from './sessions/backup-requests.ts';
 import { ClientSide } from './sessions/client-side.ts';
 import { extensionControl } from './sessions/extension-control.ts';
-import { Pace } from './sessions/pace.ts';
+import { IngressThrottle } from './sessions/ingress-throttle.ts';
 import { Queries } from './sessions/queries.ts';
 
 const TICK: Input = { type: 'tick' };
@@ -89,7 +89,7 @@ export class ActiveMember {
   readonly #reserve: StorageReserve;
   readonly #now: CycleTime;
   readonly #commitWaitQueue: WaitQueue;
-  readonly #pace = new Pace();
+  readonly #throttle = new IngressThrottle();
   #nextSampleNs = 0;
 
   /**
@@ -391,7 +391,7 @@ export class ActiveMember {
     }
     const { commitPosition, slowestVoterPosition } = this.view;
     const { termBufferLength } = this.#logDependencies.recording.format;
-    if (isAppending && this.#pace.mustWait(this.#now.ns, commitPosition, slowestVoterPosition, termBufferLength)) {
+    if (isAppending && this.#throttle.mustWait(this.#now.ns, commitPosition, slowestVoterPosition, termBufferLength)) {
       this.#ingressJob.poll();
       return 0;
     }

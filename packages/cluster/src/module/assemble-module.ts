@@ -35,7 +35,7 @@ import {
 } from '../files/cluster-mark-file.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
-import { isRemoved } from '../files/removal-note.ts';
+import { isRemoved } from '../files/removal-marker.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';

@@ -12,7 +12,7 @@ import { PART_LENGTH, type PartStore } from './part-store.ts';
 import type { Progress } from './progress.ts';
 
 /** A run that is killed loses the work of about this time, and the file that it was copying. */
-const NOTE_INTERVAL_NS = 10e9;
+const SAVE_INTERVAL_NS = 10e9;
 
 interface Dependencies {
   readonly backup: BackupDirectory;
@@ -37,15 +37,15 @@ export function* copyFiles(
   const wanted = lists.flatMap((list, serviceId) => list.map((file) => ({ ...file, serviceId })));
   const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(keyOf(file)) ?? []);
   const writer = new FileWriter(backup.parts);
-  let noteAtNs = platform.clock.nanoTime() + NOTE_INTERVAL_NS;
+  let saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
   try {
     for (const file of wanted) {
       const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(keyOf(file)));
       known.set(keyOf(file), { ...file, parts });
-      if (platform.clock.nanoTime() >= noteAtNs) {
+      if (platform.clock.nanoTime() >= saveAtNs) {
         yield* backup.parts.flush();
         backup.storeUnfinished({ incarnation, files: knownFiles() });
-        noteAtNs = platform.clock.nanoTime() + NOTE_INTERVAL_NS;
+        saveAtNs = platform.clock.nanoTime() + SAVE_INTERVAL_NS;
       }
     }
     return knownFiles();
@@ -71,7 +71,7 @@ function* copyFile(
       writer.add(bytes);
       progress.advance(bytes.length);
     });
-    const { foreignSource, isPrefixForeign, missing, problems } = yield* atPaceOf(backup.parts, fetching);
+    const { foreignSource, isPrefixForeign, missing, problems } = yield* throttledBy(backup.parts, fetching);
     if (
       prefix !== undefined &&
       (isPrefixForeign || foreignSource !== undefined || missing[0]?.from === prefix.length)
@@ -98,7 +98,7 @@ function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
 }
 
 /** Runs a task that adds parts, and pauses it while the disk is behind. */
-function* atPaceOf<Result>(store: PartStore, task: Task<Result>): Task<Result> {
+function* throttledBy<Result>(store: PartStore, task: Task<Result>): Task<Result> {
   try {
     for (;;) {
       const step = store.poll() ? task.next() : undefined;

@@ -224,7 +224,7 @@ class StretchFetch {
   /** Whether a source has other blocks before the position. In another incarnation, no block may even begin there. */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
-      const mayBeWithin = source !== this.#source && reader.lacksHeaderAt(position) && !this.#wanted.isRetry;
+      const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#wanted.isRetry;
       if (mayBeWithin && (yield* this.#newReader(source).isWithinBlock(position))) {
         problems.set(source, OTHER_INCARNATION);
       }

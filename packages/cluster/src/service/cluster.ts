@@ -278,7 +278,7 @@ export class Cluster {
    *
    * @internal
    */
-  noteCall(name: string, durationNs: number): void {
+  recordCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }
 

@@ -75,7 +75,7 @@ export interface StandbyQuery {
 export interface ClusteredService {
   /**
    * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and
-   * prices each call by its name, as `cluster.noteCall` tells it.
+   * prices each call by its name, as `cluster.recordCall` tells it.
    * @internal
    */
   readonly hasTypedCalls?: boolean;

@@ -18,7 +18,7 @@ import {
 import {
   deleteIfPresent,
   filePath,
-  findLacking,
+  findIncompleteFiles,
   formatFileList,
   inspectFile,
   type ListedFile,
@@ -101,7 +101,7 @@ export class FileKeeper {
     const { files } = platform;
     const { store } = this;
     const { directory } = store;
-    const lacking = yield* findLacking(files, directory, listed);
+    const incomplete = yield* findIncompleteFiles(files, directory, listed);
     const names = namesOnDisk(files, directory);
     for (const [index, file] of listed.entries()) {
       const path = filePath(directory, file.name);
@@ -113,16 +113,16 @@ export class FileKeeper {
         yield 'CUT_FILES';
       }
     }
-    const lackingNames = new Set(lacking.map(({ file }) => file.name));
+    const incompleteNames = new Set(incomplete.map(({ file }) => file.name));
     for (const kind of ['unverified', 'needed'] as const) {
       for (const name of names[kind]) {
         // An older snapshot may name an unverified file that this one does not.
-        if (kind === 'needed' || !(names.dat.has(name) || lackingNames.has(name))) {
+        if (kind === 'needed' || !(names.dat.has(name) || incompleteNames.has(name))) {
           deleteIfPresent(files, filePath(directory, name, kind));
         }
       }
     }
-    for (const each of lacking) {
+    for (const each of incomplete) {
       this.fileRepair.onLoaded(each);
     }
     // The other files belong to older snapshots, or the replay creates them again.

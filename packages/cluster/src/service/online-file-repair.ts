@@ -26,8 +26,8 @@ import {
   filePath,
   fileRemedy,
   foundText,
+  type IncompleteFile,
   inspectFile,
-  type LackingFile,
   markFile,
 } from '../files/service-file-list.ts';
 import { restartRequest } from '../protocol/restart-request.ts';
@@ -174,7 +174,7 @@ export class OnlineFileRepair implements DamageListener {
   }
 
   /** Takes what the start of the member could not repair. */
-  onLoaded({ file, damaged, problem }: LackingFile): void {
+  onLoaded({ file, damaged, problem }: IncompleteFile): void {
     const info = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
     this.#mark(file.name, 'unverified');

@@ -8,7 +8,7 @@ import { incarnationText, NO_INCARNATION } from '../consensus/plan-rejoin.ts';
 import { REMEDIES, remedyText } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, readNewestCopy } from '../files/member-record.ts';
-import { forgetRemoval } from '../files/removal-note.ts';
+import { forgetRemoval } from '../files/removal-marker.ts';
 import { whileStopped } from './mark-files.ts';
 import { describeIncarnation, incarnationOfOne, type NewIncarnation, prepareIncarnation } from './new-incarnation.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';

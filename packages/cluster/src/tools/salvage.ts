@@ -18,7 +18,7 @@ import { REMEDIES } from '../consensus/refusals.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, plausibleEntries, readNewestCopy } from '../files/member-record.ts';
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
-import { forgetRemoval } from '../files/removal-note.ts';
+import { forgetRemoval } from '../files/removal-marker.ts';
 import { originOf } from '../module/recovery/inspect-disk.ts';
 import { timeText } from '../points/manifest.ts';
 import { SnapshotAndLogReader } from '../points/read-point.ts';

@@ -99,7 +99,7 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
     properties: given.properties ?? {},
   };
   const { config, warnings } = adjustSettings(resolveDriverConfig(sources, platform));
-  refuseUnfit(config, given);
+  refuseUnusable(config, given);
   const isGuest = mustBeGuest(config, given);
   const dependencies: DriverDependencies = isGuest ? { ...given, callingThread: 'guest' } : given;
   return {
@@ -136,17 +136,17 @@ function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies
 }
 
 /** Refuses options that are code if they are for another thread, because code can't be sent there. */
-function refuseUnfit(config: DriverConfig, dependencies: DriverDependencies): void {
+function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
-  const unfit = [
+  const unusable = [
     ...(hasOwnThread ? (['platform', 'validateTermination', 'suppliers'] as const) : []),
     ...(hasAgentThreads(config) ? (['platform', 'suppliers'] as const) : []),
   ].find((name) => name in dependencies);
-  if (unfit !== undefined) {
+  if (unusable !== undefined) {
     const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
     throw new ConfigurationError(
-      `${unfit} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
+      `${unusable} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
     );
   }
 }

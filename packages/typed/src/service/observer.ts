@@ -87,7 +87,7 @@ export class Observer {
     (tally.buckets[bucket] as number)++;
     const { code } = execution.outcome;
     if (execution.hasRun) {
-      this.#cluster.noteCall(name, durationNs);
+      this.#cluster.recordCall(name, durationNs);
     }
     if (code !== null) {
       tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
@@ -105,7 +105,7 @@ export class Observer {
     const outcome = answer();
     this.#topicQueryCount++;
     if (outcome === undefined || outcome.code === null) {
-      this.#cluster.noteCall(name, clock.nanoTime() - startNs);
+      this.#cluster.recordCall(name, clock.nanoTime() - startNs);
     }
     this.onChange();
     return outcome;

@@ -184,7 +184,7 @@ describe('purging a recording', () => {
   });
 });
 
-it('a purge waits for the disk in the background, and changes nothing before its note is stored', async () => {
+it('a purge waits for the disk in the background, and changes nothing before the pending change is stored', async () => {
   const { stage, client, segmentNames } = await open();
   const { recordingId } = await recordStream(stage, client, LONG);
   const { faults } = stage.platform().process.host.disk;

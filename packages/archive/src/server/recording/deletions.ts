@@ -214,8 +214,8 @@ export class Deletions {
 }
 
 /**
- * The note of a deletion lets the next start finish it. On a full disk it can't be written. The deletion continues
- * nevertheless, because it makes room.
+ * The record of a pending deletion lets the next start finish it. On a full disk it can't be written. The deletion
+ * continues nevertheless, because it makes room.
  */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {

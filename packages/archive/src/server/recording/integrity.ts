@@ -7,7 +7,7 @@ import { AtomicBuffer, toError } from '@aeron/core/internal';
 import type { EpochSpan } from '../../checksum/frame-checksums.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type Damage, damageText } from '../../storage/commit-file.ts';
-import { noteDamage } from '../../storage/commit-record-changes.ts';
+import { markDamaged } from '../../storage/commit-record-changes.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '../../storage/verify-frames.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -127,7 +127,7 @@ export class Integrity {
     if (known === undefined || damage.position < known.position) {
       onError(new ArchiveError('GENERIC', damageText(recording.recordingId, damage)));
       try {
-        noteDamage(catalog, recording, damage);
+        markDamaged(catalog, recording, damage);
       } catch (error) {
         onError(toError(error));
       }

@@ -174,7 +174,7 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      memberFiles.noteCommit(view.commitPosition); // first, so that a restart knows all that was answered
+      memberFiles.recordCommit(view.commitPosition); // first, so that a restart knows all that was answered
     }
     counters.commitPosition.set(view.commitPosition);
     waitQueue.signal();

@@ -14,7 +14,7 @@ import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
 import { awaitsIncarnation } from '../../consensus/plan-start.ts';
 import { REMEDIES, type Refusal, refusalError, refuse } from '../../consensus/refusals.ts';
-import { noteRemoval } from '../../files/removal-note.ts';
+import { markRemoved } from '../../files/removal-marker.ts';
 import { configurationMessage, configurationOf, senderOf } from '../../protocol/configuration-message.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -234,7 +234,7 @@ export class ConfigurationExchange {
       );
     } else if (address === undefined) {
       cause = `member ${memberId} ends, because it was removed from the cluster. ${REMEDIES.JOIN}`;
-      noteRemoval(platform.files, config.clusterDirectoryName, cause);
+      markRemoved(platform.files, config.clusterDirectoryName, cause);
     } else if (this.#state.hasServed) {
       cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${REMEDIES.OWN_ADDRESS}`;
     } else {

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 import { NS_PER_MS } from '@aeron/core/internal';
-import { CommitPacer } from './member-links.ts';
+import { CommitCoalescer } from './member-links.ts';
 
-/** A pacer that has sent position 64 of term 1 at the time 0. */
-function pacerAfterFirstCommit() {
+/** A coalescer that has sent position 64 of term 1 at the time 0. */
+function coalescerAfterFirstCommit() {
   const sent: number[] = [];
-  const pacer = new CommitPacer(({ logPosition }) => sent.push(logPosition), 10 * NS_PER_MS);
+  const coalescer = new CommitCoalescer(({ logPosition }) => sent.push(logPosition), 10 * NS_PER_MS);
   const offer = (logPosition: number, nowMs: number, leadershipTermId = 1): void =>
-    pacer.offer({ type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId: 0 }, nowMs * NS_PER_MS);
+    coalescer.offer({ type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId: 0 }, nowMs * NS_PER_MS);
   offer(64, 0);
-  return { pacer, sent, offer };
+  return { coalescer, sent, offer };
 }
 
 it('sends only the last of the positions that follow each other quickly, 10 ms after the first', () => {
-  const { pacer, sent, offer } = pacerAfterFirstCommit();
+  const { coalescer, sent, offer } = coalescerAfterFirstCommit();
   offer(128, 1);
   offer(192, 9);
-  expect([sent, pacer.dueNs]).toEqual([[64], 11 * NS_PER_MS]);
-  pacer.flush();
-  pacer.flush();
-  expect([sent, pacer.dueNs]).toEqual([[64, 192], Number.POSITIVE_INFINITY]);
+  expect([sent, coalescer.dueNs]).toEqual([[64], 11 * NS_PER_MS]);
+  coalescer.flush();
+  coalescer.flush();
+  expect([sent, coalescer.dueNs]).toEqual([[64, 192], Number.POSITIVE_INFINITY]);
 });
 
 it.each<[string, number, number, number]>([
@@ -27,7 +27,7 @@ it.each<[string, number, number, number]>([
   ['a heartbeat', 64, 1, 1],
   ['a position of another term', 128, 1, 2],
 ])('sends at once: %s', (_, logPosition, nowMs, leadershipTermId) => {
-  const { pacer, sent, offer } = pacerAfterFirstCommit();
+  const { coalescer, sent, offer } = coalescerAfterFirstCommit();
   offer(logPosition, nowMs, leadershipTermId);
-  expect([sent, pacer.dueNs]).toEqual([[64, logPosition], Number.POSITIVE_INFINITY]);
+  expect([sent, coalescer.dueNs]).toEqual([[64, logPosition], Number.POSITIVE_INFINITY]);
 });

@@ -184,7 +184,7 @@ export class RetriedPublication {
 
 class MemberLink extends RetriedPublication {
   readonly endpoint: string;
-  readonly commits: CommitPacer;
+  readonly commits: CommitCoalescer;
   readonly #writer: MessageWriter;
 
   constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter, owner: Identity | undefined) {
@@ -192,7 +192,7 @@ class MemberLink extends RetriedPublication {
     this.endpoint = endpoint;
     this.#writer = writer;
     const holdNs = Math.min(HOLD_NS, HOLD_FRACTION * dependencies.config.leaderHeartbeatIntervalNs);
-    this.commits = new CommitPacer((message) => this.send(message), holdNs);
+    this.commits = new CommitCoalescer((message) => this.send(message), holdNs);
   }
 
   send(message: PeerMessage): void {
@@ -218,7 +218,7 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
  * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or
  * drops a message.
  */
-export class CommitPacer {
+export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is held. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;

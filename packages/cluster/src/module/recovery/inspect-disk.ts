@@ -24,8 +24,8 @@ import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
 import {
   type FileLists,
-  findLacking,
-  lackText,
+  findIncompleteFiles,
+  missingDataText,
   namesOnDisk,
   serviceFilesDirectory,
 } from '../../files/service-file-list.ts';
@@ -52,7 +52,7 @@ export interface InspectedDisk extends DiskInfo {
   /** What the newest intact snapshots name. Such a file is whole, unless it is short or marked as unverified. */
   readonly intactFiles: FileLists;
   /** Set if only blocks that the services need keep a newer set of snapshots from being the base. */
-  readonly lackingFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
+  readonly incompleteFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
 }
 
 /** The recordings must have stopped. */
@@ -79,11 +79,11 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
     terms: [],
     intactFiles: [],
   };
-  let files: Pick<InspectedDisk, 'intactFiles' | 'lackingFiles'> | undefined;
+  let files: Pick<InspectedDisk, 'intactFiles' | 'incompleteFiles'> | undefined;
   for (const base of log === undefined ? [] : recoveryBases(entries, log, disk.config.serviceCount)) {
     const lists = yield* checkSnapshots(disk, base);
     const found = typeof lists === 'string' ? undefined : yield* checkFiles(disk, lists);
-    const reason = typeof lists === 'string' ? lists : found?.lackingFiles?.reason;
+    const reason = typeof lists === 'string' ? lists : found?.incompleteFiles?.reason;
     files ??= found;
     if (reason === undefined) {
       const tail = { startPosition: base.logPosition, stopPosition: log?.stopPosition ?? 0 };
@@ -122,19 +122,19 @@ export function* checkSnapshots(
 function* checkFiles(
   { config, platform }: Disk,
   lists: FileLists,
-): Task<Pick<InspectedDisk, 'intactFiles' | 'lackingFiles'>> {
+): Task<Pick<InspectedDisk, 'intactFiles' | 'incompleteFiles'>> {
   let reason: string | undefined;
   for (const [serviceId, list] of lists.entries()) {
     const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
     const { needed } = namesOnDisk(platform.files, directory);
-    const lacking = yield* findLacking(
+    const incomplete = yield* findIncompleteFiles(
       platform.files,
       directory,
       list.filter(({ name }) => needed.has(name)),
     );
-    reason ??= lackText(directory, lacking);
+    reason ??= missingDataText(directory, incomplete);
   }
-  return { intactFiles: lists, lackingFiles: reason === undefined ? undefined : { lists, reason } };
+  return { intactFiles: lists, incompleteFiles: reason === undefined ? undefined : { lists, reason } };
 }
 
 /** @param log the part behind the snapshots to load. */

@@ -14,7 +14,7 @@ import { describeRecording, purgeRecording, purgeSegments } from '../../recordin
 import { type ModuleDependencies, usableLengthOf } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'room';
-/** The archive notes a deletion on the disk before it frees anything. */
+/** The archive stores a pending deletion on the disk before it frees anything. */
 const DELETION_LENGTH = 16 * 1024;
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
@@ -60,13 +60,13 @@ export class RepairRoom {
   *makeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
     const disk = this.#disk;
     const { storageReserveLength } = disk.config;
-    const lackingLength = this.#lackingLengthOf(lists);
-    if (usableLengthOf(disk) < lackingLength + storageReserveLength && this.spareRecordingIds !== undefined) {
+    const missingLength = this.#missingLengthOf(lists);
+    if (usableLengthOf(disk) < missingLength + storageReserveLength && this.spareRecordingIds !== undefined) {
       yield* this.#discardRecordings();
       this.#deleteOtherFiles(lists);
     }
     // The others may be below their reserve too, and need this member to delete.
-    const neededLength = Math.ceil(lackingLength + 2 * EXHAUSTED_FRACTION * storageReserveLength);
+    const neededLength = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveLength);
     const fits = usableLengthOf(disk) >= neededLength;
     this.#tooLarge = fits ? undefined : { logPosition, lists };
     this.#report(fits, neededLength);
@@ -88,7 +88,7 @@ export class RepairRoom {
     this.#isWaiting = !fits;
   }
 
-  #lackingLengthOf(lists: FileLists): number {
+  #missingLengthOf(lists: FileLists): number {
     const { config, platform } = this.#disk;
     let sum = 0;
     for (const [serviceId, list] of lists.entries()) {

@@ -152,7 +152,7 @@ export class RecoveryWatch {
     const { archive, memberFiles, recording } = this.#dependencies;
     const { commitPosition } = this.#view;
     const position = yield* durablePosition(archive, recording.recordingId);
-    memberFiles.noteCommit(Math.min(commitPosition, position ?? 0));
+    memberFiles.recordCommit(Math.min(commitPosition, position ?? 0));
     const isDurable = position === undefined || position >= this.#joinedPosition;
     if (isDurable && memberFiles.record.retiredRecordingIds.length > 0) {
       yield* purgeRetired(this.#dependencies);

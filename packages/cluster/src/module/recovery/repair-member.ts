@@ -61,7 +61,7 @@ export function* repairMember(
   member: StartingMember,
   repairCause: RepairCause,
   logEnd: LogEnd | undefined,
-  { intactFiles, lackingFiles }: InspectedDisk,
+  { intactFiles, incompleteFiles }: InspectedDisk,
 ): Task<boolean> {
   const { memberFiles } = disk;
   const files = new StartupFileRepair(disk, intactFiles);
@@ -74,12 +74,12 @@ export function* repairMember(
     checkHasSource(disk, repairCause);
     // If all members wait for repairs, none offers snapshots. But their archives still serve the files of services.
     const isMissingOnlyFiles =
-      lackingFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
+      incompleteFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
     if (
       isMissingOnlyFiles &&
       probeResult.waitedMs > 0 &&
       probeResult.disks.length > 0 &&
-      (yield* files.complete(lackingFiles.lists, probeResult.disks[0]?.memberId))
+      (yield* files.complete(incompleteFiles.lists, probeResult.disks[0]?.memberId))
     ) {
       return true;
     }

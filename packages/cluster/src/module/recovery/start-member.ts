@@ -30,7 +30,12 @@ import {
   type RecoveryPlan,
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
-import { findLacking, lackText, neededStretches, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import {
+  findIncompleteFiles,
+  missingDataText,
+  neededStretches,
+  serviceFilesDirectory,
+} from '../../files/service-file-list.ts';
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
 import { incompleteText } from '../../recordings/copy-files.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
@@ -217,8 +222,8 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
  * Repairs damaged files of the services from the other members, or arranges that the log rewrites them. The services
  * start even if some damage remains, and go on asking for those parts.
  */
-function* repairFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: InspectedDisk): Task<void> {
-  const reason = lackingFiles === undefined ? yield* findFileDamage(disk, lists) : undefined;
+function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
+  const reason = incompleteFiles === undefined ? yield* findFileDamage(disk, lists) : undefined;
   if (reason === undefined || log === undefined) {
     return;
   }
@@ -253,7 +258,7 @@ function* findFileDamage(
       const advice = 'If its disk is not mounted, or it was moved, stop this member now, and put it back';
       onError(new AeronError('FILE_ACCESS', `${problem}. ${advice}`));
     }
-    reason ??= lackText(path, yield* findLacking(platform.files, path, list));
+    reason ??= missingDataText(path, yield* findIncompleteFiles(platform.files, path, list));
   }
   return reason;
 }
@@ -266,13 +271,13 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   const { archive, memberFiles, onError, readiness, membership } = disk;
   const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
   const info = yield* inspect();
-  const { intactFiles, lackingFiles } = info;
-  if (lackingFiles === undefined || memberFiles.record.repairCause !== undefined || membership.others.length === 0) {
+  const { intactFiles, incompleteFiles } = info;
+  if (incompleteFiles === undefined || memberFiles.record.repairCause !== undefined || membership.others.length === 0) {
     return info;
   }
-  onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));
-  readiness.report(REPAIR_SUBJECT, `it is being repaired: ${lackingFiles.reason}`);
-  const isComplete = yield* polling(member, new StartupFileRepair(disk, intactFiles).complete(lackingFiles.lists));
+  onError(new AeronError('CLUSTER', `this member needs a repair: ${incompleteFiles.reason}`, { category: 'WARN' }));
+  readiness.report(REPAIR_SUBJECT, `it is being repaired: ${incompleteFiles.reason}`);
+  const isComplete = yield* polling(member, new StartupFileRepair(disk, intactFiles).complete(incompleteFiles.lists));
   return isComplete ? yield* inspect() : info;
 }
 

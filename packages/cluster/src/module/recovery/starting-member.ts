@@ -129,10 +129,10 @@ export class StartingMember {
   }
 
   /**
-   * @param missing what is missing on the disk; undefined if the member keeps its disk.
+   * @param missingData what is missing on the disk; undefined if the member keeps its disk.
    * @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start.
    */
-  decide(probeResult: ProbeResult<DiskReport>, missing: StartInfo['lack']): Decision | undefined {
+  decide(probeResult: ProbeResult<DiskReport>, missingData: StartInfo['missingData']): Decision | undefined {
     const { config, memberFiles, membership } = this.#disk;
     const plan = planStart({
       ...memberFiles.record,
@@ -140,7 +140,7 @@ export class StartingMember {
       ...this.#bootstrap.info(),
       memberId: membership.memberId,
       configuration: membership.configuration,
-      lack: missing,
+      missingData,
       isRejoinEnabled: config.rejoinEnabled,
       hasWaited: probeResult.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
     });

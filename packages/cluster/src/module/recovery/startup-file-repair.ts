@@ -31,7 +31,7 @@ export class StartupFileRepair {
   readonly #copier: FileCopier;
   #lastFailure = '';
   /** What the last attempt has left, if the member with the snapshots has answered throughout. */
-  #lastLack: string | undefined;
+  #lastMissingData: string | undefined;
 
   /** @param intact the files that this member is known to have. */
   constructor(disk: Disk, intact: FileLists) {
@@ -80,11 +80,11 @@ export class StartupFileRepair {
     );
     const first = needed ?? incomplete[0];
     // The length of a growing file is left out, because it is another in each snapshot.
-    const lack = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
-    if (first === undefined || (needed === undefined && hasFirstAnswered && lack === this.#lastLack)) {
+    const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
+    if (first === undefined || (needed === undefined && hasFirstAnswered && missingData === this.#lastMissingData)) {
       return true;
     }
-    this.#lastLack = hasFirstAnswered ? lack : undefined;
+    this.#lastMissingData = hasFirstAnswered ? missingData : undefined;
     const failure = incompleteText(first).replace(/correlationId=\d+/g, '');
     if (failure !== this.#lastFailure) {
       const remedy = needed === undefined ? '' : `. ${fileRemedy(config.clusterDirectoryName)}`;

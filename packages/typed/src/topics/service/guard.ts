@@ -304,8 +304,8 @@ export class Guard {
       return 'This service has no topics besides its events';
     }
     const mayRead = this.#has('read', rootName);
-    const lacking = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
-    if (lacking.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
+    const missing = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
+    if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
       return 'A permission in the code of the service forbids it';
     }
     if (this.caller === '') {
@@ -319,7 +319,7 @@ export class Guard {
     if (right === 'see') {
       return `${adviceOf('RIGHTS')}. ${USUAL_RIGHTS}`;
     }
-    return `${adviceOf(lacking.join())}${lacking.includes('share') ? '. That covers all consumers of the topic' : ''}`;
+    return `${adviceOf(missing.join())}${missing.includes('share') ? '. That covers all consumers of the topic' : ''}`;
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Pace } from './pace.ts';
+import { IngressThrottle } from './ingress-throttle.ts';
 
 const MIB = 1024 ** 2;
 const TERM_LENGTH = 16 * MIB;
@@ -7,12 +7,12 @@ const LEADER_LENGTH_PER_MS = 50_000;
 
 /** A minute at the limit, with a follower that has this fraction of the leader's speed. */
 function minuteWith(shareAt: (ms: number) => number) {
-  const pace = new Pace();
+  const throttle = new IngressThrottle();
   const result = { waitedMs: 0, longestLag: 0 };
   let commitPosition = 0;
   let followerPosition = 0;
   for (let ms = 0; ms < 60_000; ms++) {
-    const waits = pace.mustWait(ms * 1e6, commitPosition, followerPosition, TERM_LENGTH);
+    const waits = throttle.mustWait(ms * 1e6, commitPosition, followerPosition, TERM_LENGTH);
     commitPosition += waits ? 0 : LEADER_LENGTH_PER_MS;
     followerPosition = Math.min(commitPosition, followerPosition + shareAt(ms) * LEADER_LENGTH_PER_MS);
     result.waitedMs += waits ? 1 : 0;

@@ -12,7 +12,7 @@ const SILENCE_NS = 250_000_000;
 const MAX_WAIT_NS = 1_000_000_000;
 const WAIT_FRACTION = 0.25;
 
-export class Pace {
+export class IngressThrottle {
   #creditNs = MAX_WAIT_NS;
   #lastNs = 0;
   #position = -1;

@@ -8,7 +8,7 @@ import { type Files, replaceFile } from '@aeron/core/internal';
 
 const NAME = 'removed.txt';
 
-export function noteRemoval(files: Files, directory: string, reason: string): void {
+export function markRemoved(files: Files, directory: string, reason: string): void {
   replaceFile(files, `${directory}/${NAME}`, Buffer.from(`${reason}\n`));
 }
 
