@@ -20,7 +20,7 @@ export async function ensureBundled(root, others, { force = false } = {}) {
       ({ folder, newestMs }) =>
         force ||
         !existsSync(join(root, folder, 'dist')) ||
-        readStamp(root, folder).bundledMs < Math.max(toolsMs, newestMs),
+        readMarker(root, folder).bundledMs < Math.max(toolsMs, newestMs),
     );
   if (stale.length > 0) {
     console.log(`Building ${stale.map(({ folder }) => folder.replace('packages/', '')).join(', ')} …`);
@@ -29,7 +29,7 @@ export async function ensureBundled(root, others, { force = false } = {}) {
     const statuses = await Promise.all(shares.map((folders) => bundle(root, folders)));
     exitOnFailure('the build', statuses.find((status) => status !== 0) ?? 0);
     for (const { folder } of stale) {
-      writeStamp(root, folder, { bundledMs, declaredMs: 0 });
+      writeMarker(root, folder, { bundledMs, declaredMs: 0 });
     }
   }
   ensureProgramsLinked(root);
@@ -40,7 +40,7 @@ export function ensureDeclared(root) {
   const packages = readPackages(root);
   const stale = [];
   for (const { name, folder, imports } of packages) {
-    if (readStamp(root, folder).declaredMs === 0 || stale.some((earlier) => imports.includes(earlier.name))) {
+    if (readMarker(root, folder).declaredMs === 0 || stale.some((earlier) => imports.includes(earlier.name))) {
       stale.push({ name, folder });
     }
   }
@@ -56,7 +56,7 @@ export function ensureDeclared(root) {
   });
   exitOnFailure('lerna run declarations', status);
   for (const { folder } of stale) {
-    writeStamp(root, folder, { ...readStamp(root, folder), declaredMs: Date.now() });
+    writeMarker(root, folder, { ...readMarker(root, folder), declaredMs: Date.now() });
   }
 }
 
@@ -102,16 +102,16 @@ function sourcesOf(path, sum = { newestMs: 0, length: 0 }) {
   return sum;
 }
 
-function stampPath(root, folder) {
+function markerPath(root, folder) {
   return join(root, '.build', `${folder.replaceAll('/', '-')}.json`);
 }
 
-function readStamp(root, folder) {
-  const path = stampPath(root, folder);
+function readMarker(root, folder) {
+  const path = markerPath(root, folder);
   return { bundledMs: 0, declaredMs: 0, ...(existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {}) };
 }
 
-function writeStamp(root, folder, stamp) {
+function writeMarker(root, folder, marker) {
   mkdirSync(join(root, '.build'), { recursive: true });
-  writeFileSync(stampPath(root, folder), JSON.stringify(stamp));
+  writeFileSync(markerPath(root, folder), JSON.stringify(marker));
 }

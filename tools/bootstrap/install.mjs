@@ -15,13 +15,13 @@ const LEVELS = {
 
 /** @param level a key of `LEVELS`. */
 export function ensureInstalled(root, level = 'everything') {
-  const stampPath = join(root, 'node_modules', '.aeron-installed.json');
+  const markerPath = join(root, 'node_modules', '.aeron-installed.json');
   const lockHash = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))
     .digest('hex');
-  const stamp = existsSync(stampPath) ? JSON.parse(readFileSync(stampPath, 'utf8')) : {};
+  const marker = existsSync(markerPath) ? JSON.parse(readFileSync(markerPath, 'utf8')) : {};
   const order = Object.keys(LEVELS);
-  if (stamp.lockHash === lockHash && order.indexOf(stamp.level) >= order.indexOf(level)) {
+  if (marker.lockHash === lockHash && order.indexOf(marker.level) >= order.indexOf(level)) {
     return;
   }
   console.log('Installing dependencies …');
@@ -40,14 +40,14 @@ export function ensureInstalled(root, level = 'everything') {
     console.error(`npm install failed with status ${status}`);
     process.exit(1);
   }
-  writeFileSync(stampPath, JSON.stringify({ lockHash, level }));
+  writeFileSync(markerPath, JSON.stringify({ lockHash, level }));
 }
 
 /** Tries once to compile mmap-io, which is optional. Without a compiler that fails, and koffi maps the files. */
 export async function compileMmapIo(root) {
   const folder = join(root, 'node_modules', 'mmap-io');
-  const stampPath = join(folder, '.aeron-compiled');
-  if (!existsSync(folder) || existsSync(stampPath)) {
+  const markerPath = join(folder, '.aeron-compiled');
+  if (!existsSync(folder) || existsSync(markerPath)) {
     return;
   }
   // The headers of Node 20 and later need a newer C++ standard than its build file requests.
@@ -58,6 +58,6 @@ export async function compileMmapIo(root) {
   await new Promise((resolve) => child.once('close', resolve));
   // npm removes an optional package whose script has failed.
   if (existsSync(folder)) {
-    writeFileSync(stampPath, '');
+    writeFileSync(markerPath, '');
   }
 }

@@ -7,7 +7,7 @@ import { CheckpointFile } from '@aeron/archive/client/following/checkpoint';
 import { COMMANDS } from '@aeron/archive/tools/archive-tool';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { FORMATS, type Format, REPLICATED_FORMATS, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
+import { FORMAT_HEADER_LENGTH, FORMATS, type Format, formatHeadersOf, REPLICATED_FORMATS } from '@aeron/core/internal';
 import { filesOf } from './recording.ts';
 import { connect, runService, tool } from './stage.ts';
 import { shop, useEverything } from './workload.ts';
@@ -16,15 +16,15 @@ const HOST = 'node0';
 const BACKUP = '/data/backup';
 const ALL: readonly Format[] = Object.values(FORMATS);
 const OF_REFERENCE = /^(archive\.catalog|\d+-\d+\.rec|(archive|cluster)-mark.*|recording\.log|node-state\.dat)$/;
-/** The page says whose stamp covers each of these. */
+/** The page says whose format header covers each of these. */
 const COVERED = /\/service-files\/0\/[^/]+\.seg\.dat$|\.part$|\/locks\/|\.rec\.next$/;
 
 type Row = readonly [format: Format, path: string, offset?: number];
 
-const stampRows = (format: Format, path: string): Row[] =>
-  [format, ...REPLICATED_FORMATS].map((each, index) => [each, path, index * STAMP_LENGTH]);
+const headerRows = (format: Format, path: string): Row[] =>
+  [format, ...REPLICATED_FORMATS].map((each, index) => [each, path, index * FORMAT_HEADER_LENGTH]);
 const MEMBER_ROWS: readonly Row[] = [
-  ...stampRows(FORMATS.memberRecord, '/data/cluster/member-state-0.dat'),
+  ...headerRows(FORMATS.memberRecord, '/data/cluster/member-state-0.dat'),
   [FORMATS.memberRecord, '/data/cluster/member-state-1.dat'],
   [FORMATS.results, '/data/cluster/typed-results.dat'],
   [FORMATS.commitFile, '/data/archive/0.commit'],
@@ -33,7 +33,7 @@ const MEMBER_ROWS: readonly Row[] = [
   [FORMATS.migration, '/data/archive/migration-1-to-2.dat'],
 ];
 const BACKUP_ROWS: readonly Row[] = [
-  ...stampRows(FORMATS.restorePoint, `${BACKUP}/points/00000001.point`),
+  ...headerRows(FORMATS.restorePoint, `${BACKUP}/points/00000001.point`),
   [FORMATS.restorePoint, `${BACKUP}/points/unfinished`],
 ];
 const CHECKPOINT_ROW: Row = [FORMATS.checkpoint, '/data/billing.checkpoint'];
@@ -41,12 +41,12 @@ const CHECKPOINT_ROW: Row = [FORMATS.checkpoint, '/data/billing.checkpoint'];
 const run = (nodes: number, script: (cluster: SimulatedCluster) => Promise<void>) =>
   runService({ rules: () => shop.rules }, { nodes, allowsNodeFailures: true }, script);
 
-/** Raises one stamp for a while. @param attempt gets the text of the refusal, and must change no file. */
+/** Raises one format header for a while. @param attempt gets the text of the refusal, and must change no file. */
 async function withNewer(cluster: SimulatedCluster, [format, path, offset]: Row, attempt: (text: string) => unknown) {
   const { files } = cluster.world.platform(HOST);
   const old = files.kind(path) === 'file' ? Uint8Array.from(files.read(path)) : undefined;
-  const newer = old?.slice() ?? new Uint8Array(STAMP_LENGTH);
-  newer.set(stampsOf({ ...format, version: format.version + 1 }), offset);
+  const newer = old?.slice() ?? new Uint8Array(FORMAT_HEADER_LENGTH);
+  newer.set(formatHeadersOf({ ...format, version: format.version + 1 }), offset);
   files.write(path, newer);
   const before = filesOf(cluster, HOST, '/data');
   await attempt(`format=${format.magic} version=${format.version + 1} supportedVersion=${format.version} path=${path}`);
@@ -70,14 +70,14 @@ function disguise(name: keyof typeof CLUSTER_SCHEMA.messages): void {
 
 afterEach(() => jest.restoreAllMocks());
 
-it('the page has each format with its version, and this test each one with a stamp', () => {
+it('the page has each format with its version, and this test each one with a format header', () => {
   const page = readFileSync(join(__dirname, '../../../docs/reference/FORMATS.md'), 'utf8');
   expect(ALL.filter(({ magic, version }) => !page.includes(`| \`${magic}\` | ${version} |`))).toEqual([]);
   const tested = [...MEMBER_ROWS, ...BACKUP_ROWS, CHECKPOINT_ROW].map(([format]) => format);
   expect(ALL.filter((format) => format.fileName !== undefined && !tested.includes(format))).toEqual([]);
 });
 
-it('each file has a stamp, and a newer one stops members and tools before they write', () =>
+it('each file has a format header, and a newer one stops members and tools before they write', () =>
   run(1, async (cluster) => {
     const node = await cluster.awaitLeader();
     const platform = cluster.world.platform(HOST);
@@ -86,13 +86,13 @@ it('each file has a stamp, and a newer one stops members and tools before they w
     await tool(cluster, HOST, BACKUP, 'backup', `${HOST}:9003`);
     node.kill(); // so a start has something to repair
 
-    const isStamped = (path: string): boolean => {
+    const hasFormatHeader = (path: string): boolean => {
       const format = ALL.find(({ fileName }) => fileName?.test(basename(path)));
-      return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(stampsOf(format)) === 0;
+      return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(formatHeadersOf(format)) === 0;
     };
     const own = node.disk.files().filter((path) => !OF_REFERENCE.test(basename(path)) && !COVERED.test(path));
     expect(own).toEqual(expect.arrayContaining(['/data/archive/0.commit', `${BACKUP}/points/00000001.point`]));
-    expect(own.filter((path) => !isStamped(path))).toEqual([]);
+    expect(own.filter((path) => !hasFormatHeader(path))).toEqual([]);
 
     for (const row of MEMBER_ROWS) {
       await withNewer(cluster, row, async (text) => {
@@ -119,7 +119,7 @@ it('each file has a stamp, and a newer one stops members and tools before they w
       expect(() => new CheckpointFile(platform, '/data', 'billing').load()).toThrow(text),
     );
 
-    // A snapshot that another member has supplied has no stamp in the record.
+    // A snapshot that another member has supplied has no format header in the record.
     const entries = node.disk.copy('/data/cluster/recording.log');
     disguise('ServiceFileList');
     node.start();

@@ -9,7 +9,7 @@ import { dirname } from 'node:path/posix';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { ENGINE } from '@aeron/cluster/config/engine';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
-import { FORMATS, MAX_STAMPS_LENGTH } from '@aeron/core/internal';
+import { FORMATS, MAX_FORMAT_HEADERS_LENGTH } from '@aeron/core/internal';
 import type { TypedServiceOptions } from '@aeron/typed/service/typed-service';
 import type { ServiceState } from '@aeron/typed/state/service-state';
 import { ADVICE } from './constants.ts';
@@ -99,29 +99,31 @@ export async function record(path: string): Promise<void> {
   });
 }
 
-function stampsIn(files: Files, path: string): string[] {
-  const head = Buffer.from(files[path]?.[1] ?? '', 'base64').toString('latin1', 0, MAX_STAMPS_LENGTH);
+function formatHeadersIn(files: Files, path: string): string[] {
+  const head = Buffer.from(files[path]?.[1] ?? '', 'base64').toString('latin1', 0, MAX_FORMAT_HEADERS_LENGTH);
   return Array.from(head.matchAll(/^(aeron-\S+) +(\d+) [\da-f]{8}$/gm), ([, magic, version]) => `${magic}=${version}`);
 }
 
 /** A recording holds its level. Its release must be able to start here until the level rises, and not afterwards. */
-async function checkStamps(cluster: SimulatedCluster, recorded: Files): Promise<void> {
+async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): Promise<void> {
   const advice = 'See docs/adr/0287-formats-have-versions.md';
   const held = filesOf(cluster, HOST, '/data');
   for (const path of Object.keys(recorded)) {
-    const known = stampsIn(recorded, path);
-    const stamp = stampsIn(held, path).find((each) => known.length > 0 && !known.includes(each));
-    if (stamp !== undefined) {
-      throw new Error(`a new stamp was written before the level has risen: path=${path} ${stamp}. ${advice}`);
+    const known = formatHeadersIn(recorded, path);
+    const formatHeader = formatHeadersIn(held, path).find((each) => known.length > 0 && !known.includes(each));
+    if (formatHeader !== undefined) {
+      throw new Error(
+        `a new format header was written before the level has risen: path=${path} ${formatHeader}. ${advice}`,
+      );
     }
   }
   const client = await connect(cluster, shop);
   await client.admin.holdLevel(false);
   await cluster.poll(async () => (await client.status()).engineLevel === ENGINE.newestLevel);
-  const stamps = stampsIn(filesOf(cluster, HOST, '/data/cluster'), '/data/cluster/member-state-0.dat');
+  const formatHeaders = formatHeadersIn(filesOf(cluster, HOST, '/data/cluster'), '/data/cluster/member-state-0.dat');
   const expected = `${FORMATS.clusterLog.magic}=${ENGINE.newestLevel}`;
-  if (!stamps.includes(expected)) {
-    throw new Error(`the record of the member lacks the stamp of its engine level: ${expected}. ${advice}`);
+  if (!formatHeaders.includes(expected)) {
+    throw new Error(`the record of the member lacks the format header of its engine level: ${expected}. ${advice}`);
   }
 }
 
@@ -150,7 +152,7 @@ export async function replay(path: string, name: keyof Recording): Promise<void>
     if (view.join() !== expected.view.join()) {
       throw new Error(`a client reads something else: missing=${expected.view.find((line) => !view.includes(line))}`);
     }
-    await checkStamps(cluster, files);
+    await checkFormatHeaders(cluster, files);
   };
   await runService({ rules: () => shop.rules, onEntry: noteStates(states) }, { nodes: 1, prepare }, script).catch(
     (error) => {

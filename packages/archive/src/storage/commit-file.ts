@@ -4,7 +4,7 @@
  *
  * ```
  * 0             64                   512      4096
- * | stamp twice | confirmation twice | unused | record | record | …
+ * | format header twice | confirmation twice | unused | record | record | …
  * ```
  *
  * The recorder writes the confirmation in place, and the catalog appends the records. Both are lines with a checksum
@@ -14,9 +14,9 @@ import {
   AtomicBuffer,
   type Files,
   FORMATS,
-  refuseNewerStamps,
+  formatHeadersOf,
+  refuseNewerFormats,
   type StoredForm,
-  stampsOf,
   storedForm,
 } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
@@ -68,7 +68,7 @@ export interface CommitFileContent {
   readonly record: CommitRecord | undefined;
 }
 
-const STAMPS = stampsOf(FORMATS.commitFile, FORMATS.commitFile);
+const FORMAT_HEADERS = formatHeadersOf(FORMATS.commitFile, FORMATS.commitFile);
 const CONFIRMATION = storedForm<Confirmation>({ position: 'position', epoch: 'epoch', boot: 'boot' });
 
 const RECORD = storedForm<CommitRecord>({
@@ -127,16 +127,16 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
 /** Fills the first sector of `head`. The line is there twice, so that a flipped bit does not lose it. */
 export function putConfirmation(head: Uint8Array, confirmation: Confirmation): Uint8Array {
   const line = lineOf(JSON.stringify(CONFIRMATION.encode(confirmation)));
-  head.set(STAMPS);
-  const { written } = encoder.encodeInto(line + line, head.subarray(STAMPS.length));
-  return head.fill(0, STAMPS.length + written, SECTOR_LENGTH);
+  head.set(FORMAT_HEADERS);
+  const { written } = encoder.encodeInto(line + line, head.subarray(FORMAT_HEADERS.length));
+  return head.fill(0, FORMAT_HEADERS.length + written, SECTOR_LENGTH);
 }
 
-/** A damaged stamp loses nothing, because each line has a checksum. @throws AeronError FORMAT_TOO_NEW. */
+/** A damaged format header loses nothing, because each line has a checksum. @throws AeronError FORMAT_TOO_NEW. */
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {
   const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
-  refuseNewerStamps(content, path);
+  refuseNewerFormats(content, path);
   const record = lastIntactLine(RECORD, content.subarray(COMMIT_RECORDS_OFFSET));
   const head = content.subarray(0, SECTOR_LENGTH);
   return {

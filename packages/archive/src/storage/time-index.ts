@@ -4,7 +4,7 @@
  * `<recordingId>.time` lies beside the segments, and has an entry for each second in which the recording has grown:
  *
  * ```
- * | stamp (32 bytes) | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
+ * | format header (32 bytes) | ms since 1970 (8 bytes) | position (8 bytes) | next entry …
  * ```
  *
  * An entry says that everything before its position was recorded before its time. Missing entries do no harm: a search
@@ -13,12 +13,12 @@
  */
 import {
   AtomicBuffer,
-  behindStamps,
+  behindFormatHeaders,
   type Files,
+  FORMAT_HEADER_LENGTH,
   FORMATS,
+  formatHeadersOf,
   type OpenFile,
-  STAMP_LENGTH,
-  stampsOf,
   withOpenFile,
 } from '@aeron/core/internal';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
@@ -34,7 +34,7 @@ const FILE_TIME_ERROR_MS = 1000;
 /** The entries that one answer to another archive has. They fit a message at the shortest term length. */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
-const STAMP = stampsOf(FORMATS.timeIndex);
+const FORMAT_HEADER = formatHeadersOf(FORMATS.timeIndex);
 const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
 
 /** Name of the file. */
@@ -69,7 +69,7 @@ export class TimeIndexWriter {
     this.#position = position;
     entry.putInt64(0, epochMs);
     entry.putInt64(POSITION_OFFSET, position);
-    const bytes = this.#length === 0 ? Buffer.concat([STAMP, entry.bytes]) : entry.bytes;
+    const bytes = this.#length === 0 ? Buffer.concat([FORMAT_HEADER, entry.bytes]) : entry.bytes;
     this.#file.write(this.#length, bytes, 0, bytes.length);
     this.#length += bytes.length;
     return true;
@@ -173,21 +173,21 @@ function positionBySegments(store: SegmentStore, recording: Searched, epochMs: n
 }
 
 /**
- * Searches for the last entry for which a condition holds. A file without an intact stamp counts as empty.
+ * Searches for the last entry for which a condition holds. A file without an intact format header counts as empty.
  *
- * @returns its position, or 0, and the place of the next entry in the file, which is 0 without a stamp.
+ * @returns its position, or 0, and the place of the next entry in the file, which is 0 without a format header.
  */
 function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
   const length = file.length();
-  const stamp = new Uint8Array(STAMP_LENGTH);
-  if (length >= STAMP_LENGTH) {
-    file.read(0, stamp, 0, STAMP_LENGTH);
+  const formatHeader = new Uint8Array(FORMAT_HEADER_LENGTH);
+  if (length >= FORMAT_HEADER_LENGTH) {
+    file.read(0, formatHeader, 0, FORMAT_HEADER_LENGTH);
   }
-  if (behindStamps(STAMP, stamp, file.path) === undefined) {
+  if (behindFormatHeaders(FORMAT_HEADER, formatHeader, file.path) === undefined) {
     return { position: 0, end: 0 };
   }
   let position = 0;
-  let low = STAMP_LENGTH / ENTRY_LENGTH;
+  let low = FORMAT_HEADER_LENGTH / ENTRY_LENGTH;
   let high = Math.floor(length / ENTRY_LENGTH);
   while (low < high) {
     const middle = Math.floor((low + high) / 2);

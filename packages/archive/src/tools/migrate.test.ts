@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { composeVersion } from '@aeron/codecs/internal';
-import { AtomicBuffer, encodeStampedJson, FORMATS } from '@aeron/core/internal';
+import { AtomicBuffer, encodeVersionedJson, FORMATS } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -157,6 +157,6 @@ it('prints the steps in a dry run, and changes nothing', async () => {
 it('refuses a journal that names other files than segments', async () => {
   writeDirectory(2, []);
   const journal = `${DIRECTORY}/migration-${composeVersion(2, 0, 0)}-to-${composeVersion(3, 0, 0)}.dat`;
-  platform.files.write(journal, encodeStampedJson(FORMATS.migration, [['archive.catalog', '../stolen']]));
+  platform.files.write(journal, encodeVersionedJson(FORMATS.migration, [['archive.catalog', '../stolen']]));
   await expect(run()).rejects.toThrow('another tool has begun');
 });

@@ -12,8 +12,8 @@ import { composeVersion, majorVersion, minorVersion, patchVersion } from '@aeron
 import {
   AeronError,
   AtomicBuffer,
-  decodeStampedJson,
-  encodeStampedJson,
+  decodeVersionedJson,
+  encodeVersionedJson,
   FORMATS,
   replaceFile,
 } from '@aeron/core/internal';
@@ -86,7 +86,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
   const isInterrupted = platform.files.kind(journal) === 'file';
   const renames = isInterrupted ? readJournal(call, journal) : planRenames(call, newPosition);
   if (!isInterrupted) {
-    replaceFile(platform.files, journal, encodeStampedJson(FORMATS.migration, renames));
+    replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
     // The names after it are free, so a target that exists is the renamed file.
@@ -132,7 +132,7 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
 
 /** @throws AeronError FILE_ACCESS for the empty journal of the reference, which does not say what is left to do. */
 function readJournal({ platform }: ArchiveToolCall, journal: string): readonly Rename[] {
-  const renames = decodeStampedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
+  const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
   try {
     for (const [from, to] of renames) {
       if (!(parseSegmentFileName(from) && parseSegmentFileName(to))) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The record of a member: who it is, and all that it has promised. See ADR 180. Each of its two copies begins with
- * stamps. This follows them:
+ * format headers. This follows them:
  *
  *     0               20        24            28           32
  *     | commit position | CRC-32C | JSON length | log length | JSON | content of recording.log | unused |
@@ -13,13 +13,13 @@ import { createChecksum } from '@aeron/archive/internal';
 import {
   AeronError,
   AtomicBuffer,
-  behindStamps,
+  behindFormatHeaders,
   type Files,
   FORMATS,
+  formatHeadersOf,
   type Platform,
   REPLICATED_FORMATS,
   type StoredNames,
-  stampsOf,
   storedForm,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
@@ -101,8 +101,8 @@ const FIELDS = storedForm<Omit<MemberRecord, 'recordingLog'>>({
   stranger: 'stranger',
 });
 
-const STAMPS = stampsOf(FORMATS.memberRecord, ...REPLICATED_FORMATS);
-export const COMMIT_POSITION_OFFSET: number = STAMPS.length;
+const FORMAT_HEADERS = formatHeadersOf(FORMATS.memberRecord, ...REPLICATED_FORMATS);
+export const COMMIT_POSITION_OFFSET: number = FORMAT_HEADERS.length;
 const CHECK_OFFSET = 20;
 const JSON_LENGTH_OFFSET = 24;
 const LOG_LENGTH_OFFSET = 28;
@@ -250,13 +250,16 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
   buffer.bytes.set(json, HEADER_LENGTH);
   buffer.bytes.set(recordingLog, HEADER_LENGTH + json.length);
   buffer.putInt32(CHECK_OFFSET, checksumOf(buffer, JSON_LENGTH_OFFSET, end));
-  const copy = new Uint8Array(Math.ceil((STAMPS.length + end) / LENGTH_STEP) * LENGTH_STEP);
-  copy.set(STAMPS);
-  copy.set(buffer.bytes, STAMPS.length);
+  const copy = new Uint8Array(Math.ceil((FORMAT_HEADERS.length + end) / LENGTH_STEP) * LENGTH_STEP);
+  copy.set(FORMAT_HEADERS);
+  copy.set(buffer.bytes, FORMAT_HEADERS.length);
   return copy;
 }
 
-/** @returns the bytes behind the stamps, which are valid until the next call. They count only in this generation. */
+/**
+ * @returns the bytes behind the format headers, which are valid until the next call. They count only in this
+ * generation.
+ */
 export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
   commitSlot.putInt64(0, generation);
   commitSlot.putInt64(8, commitPosition);
@@ -266,7 +269,7 @@ export function encodeCommitPosition(generation: number, commitPosition: number)
 
 /** @returns undefined if the copy is torn or damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeRecord(copy: Uint8Array, path: string): MemberRecord | undefined {
-  const content = behindStamps(STAMPS, copy, path);
+  const content = behindFormatHeaders(FORMAT_HEADERS, copy, path);
   if (content === undefined) {
     return undefined;
   }

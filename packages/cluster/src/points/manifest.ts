@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The manifest of a restore point. See ADR 257. Its file has two lines behind its stamps:
+ * The manifest of a restore point. See ADR 257. Its file has two lines behind its format headers:
  *
  *     CRC-32 of the JSON
  *     JSON
  */
 import { crc32 } from 'node:zlib';
 import {
-  behindStamps,
+  behindFormatHeaders,
   FORMATS,
+  formatHeadersOf,
   REPLICATED_FORMATS,
   type StoredNames,
-  stampsOf,
   storedForm,
 } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { CONFIGURATION_NAMES } from '../files/member-record.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 
-const STAMPS = stampsOf(FORMATS.restorePoint, ...REPLICATED_FORMATS);
+const FORMAT_HEADERS = formatHeadersOf(FORMATS.restorePoint, ...REPLICATED_FORMATS);
 
 /** The folder of the parts of log and snapshots. */
 export const RECORDINGS_FOLDER = 'archive';
@@ -155,12 +155,12 @@ const MANIFEST = storedForm<CopiedFiles & Partial<RestorePoint>>({
 
 export function encodeManifest(content: CopiedFiles): Uint8Array {
   const json = JSON.stringify(MANIFEST.encode(content));
-  return Buffer.concat([STAMPS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
+  return Buffer.concat([FORMAT_HEADERS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
 /** @returns undefined if it is damaged. @throws AeronError FORMAT_TOO_NEW. */
 export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, path: string): Content | undefined {
-  const [checksum, json = ''] = Buffer.from(behindStamps(STAMPS, bytes, path) ?? [])
+  const [checksum, json = ''] = Buffer.from(behindFormatHeaders(FORMAT_HEADERS, bytes, path) ?? [])
     .toString()
     .split('\n');
   if (checksum !== String(crc32(json))) {

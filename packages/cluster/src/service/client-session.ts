@@ -260,7 +260,7 @@ export class SessionEgress {
     }
     const { leadershipTermId, time: timestamp } = this.#dependencies.state;
     if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#dependencies.hold.isHolding) {
-      this.#stamp(leadershipTermId, timestamp);
+      this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
       if (this.#offer(this.#publication, message, offset, length)) {
         return;
       }
@@ -312,7 +312,7 @@ export class SessionEgress {
   claim(length: number, write: ClaimWriter): void {
     const { claims, tap, state } = this.#dependencies;
     const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
-    this.#stamp(state.leadershipTermId, state.time);
+    this.#setTermIdAndTimestamp(state.leadershipTermId, state.time);
     const tapped = tap.claimWriter('send', this.#info.clusterSessionId, length, write);
     const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
     if (unsent !== undefined) {
@@ -350,7 +350,7 @@ export class SessionEgress {
     }
     let sent = 0;
     for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#waiting) {
-      this.#stamp(leadershipTermId, timestamp);
+      this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
       if (failedPosition > this.#dependencies.hold.releasedPosition || !this.#offer(publication, bytes)) {
         break;
       }
@@ -403,7 +403,7 @@ export class SessionEgress {
     }
   }
 
-  #stamp(leadershipTermId: number, timestamp: number): void {
+  #setTermIdAndTimestamp(leadershipTermId: number, timestamp: number): void {
     this.#header.leadershipTermId = leadershipTermId;
     this.#header.timestamp = timestamp;
   }

@@ -1,24 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-import { behindStamps, FORMATS, STAMP_LENGTH, stampsOf, versionOfText } from './formats.ts';
+import { behindFormatHeaders, FORMAT_HEADER_LENGTH, FORMATS, formatHeadersOf, versionOfText } from './formats.ts';
 import { storedForm } from './stored-names.ts';
 
-it.each(Object.values(FORMATS))('tells a newer stamp of $magic from a flipped bit and from a torn write', (format) => {
-  const stamp = stampsOf(format);
-  const newer = stampsOf({ ...format, version: format.version + 1 });
-  const read = (content: Uint8Array) => behindStamps(stamp, content, '/file');
-  expect([stamp.length, read(Uint8Array.of(...stamp, 7))]).toEqual([STAMP_LENGTH, Uint8Array.of(7)]);
-  expect(() => read(newer)).toThrow(`format=${format.magic} version=${format.version + 1}`);
-  const damaged = [...stamp.keys()].flatMap((at) => [
-    stamp.slice(0, at),
-    stamp.slice().fill(0, at),
-    ...[1, 2, 4, 8, 16, 32, 64, 128].map((mask) => stamp.map((byte, each) => (each === at ? byte ^ mask : byte))),
-  ]);
-  expect(damaged.filter(read)).toEqual([]);
-});
+it.each(Object.values(FORMATS))(
+  'tells a newer format header of $magic from a flipped bit and from a torn write',
+  (format) => {
+    const formatHeader = formatHeadersOf(format);
+    const newer = formatHeadersOf({ ...format, version: format.version + 1 });
+    const read = (content: Uint8Array) => behindFormatHeaders(formatHeader, content, '/file');
+    expect([formatHeader.length, read(Uint8Array.of(...formatHeader, 7))]).toEqual([
+      FORMAT_HEADER_LENGTH,
+      Uint8Array.of(7),
+    ]);
+    expect(() => read(newer)).toThrow(`format=${format.magic} version=${format.version + 1}`);
+    const damaged = [...formatHeader.keys()].flatMap((at) => [
+      formatHeader.slice(0, at),
+      formatHeader.slice().fill(0, at),
+      ...[1, 2, 4, 8, 16, 32, 64, 128].map((mask) =>
+        formatHeader.map((byte, each) => (each === at ? byte ^ mask : byte)),
+      ),
+    ]);
+    expect(damaged.filter(read)).toEqual([]);
+  },
+);
 
-it('finds an unknown format behind a damaged stamp', () => {
-  const content = stampsOf(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
-  expect(() => behindStamps(stampsOf(FORMATS.memberRecord), content, '/file')).toThrow('format=aeron-future');
+it('finds an unknown format behind a damaged format header', () => {
+  const content = formatHeadersOf(FORMATS.memberRecord, { magic: 'aeron-future', version: 1 }).fill(0, 0, 5);
+  expect(() => behindFormatHeaders(formatHeadersOf(FORMATS.memberRecord), content, '/file')).toThrow(
+    'format=aeron-future',
+  );
 });
 
 it.each([

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The formats that the reference does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with stamps:
+ * The formats that the reference does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with format
+ * headers:
  *
  *     0                         18        22  23                       31
  *     | magic, and then spaces  | version |   | FNV-1a of bytes 0..21  | line feed |
@@ -14,7 +15,7 @@ export interface Format {
   readonly magic: string;
   /** The newest that this release reads, and the one that it writes. */
   readonly version: number;
-  /** The names of the files that begin with its stamp. */
+  /** The names of the files that begin with its format header. */
   readonly fileName?: RegExp;
 }
 
@@ -44,7 +45,7 @@ export const FORMATS = {
 
 /**
  * These lie within recordings, or at positions that are replicated. So the record of a member and the manifest of a
- * backup have their stamps, where a start finds them before it writes anything.
+ * backup have their format headers, where a start finds them before it writes anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,
@@ -53,9 +54,9 @@ export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.clusterLog,
 ];
 
-export const STAMP_LENGTH = 32;
-/** All stamps of a file lie within this many bytes, in every version. */
-export const MAX_STAMPS_LENGTH = 8 * STAMP_LENGTH;
+export const FORMAT_HEADER_LENGTH = 32;
+/** All format headers of a file lie within this many bytes, in every version. */
+export const MAX_FORMAT_HEADERS_LENGTH = 8 * FORMAT_HEADER_LENGTH;
 const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
@@ -85,25 +86,29 @@ export function versionOfText({ magic }: Format, text: string): number {
   return Number(new RegExp(`^${magic}-(\\d{1,4})$`).exec(firstWord)?.[1] ?? 1);
 }
 
-export function stampsOf(...formats: readonly Format[]): Uint8Array {
+export function formatHeadersOf(...formats: readonly Format[]): Uint8Array {
   const encoder = new TextEncoder();
   const lines = formats.map(({ magic, version }) => {
     const text = magic.padEnd(MAGIC_LENGTH) + String(version).padStart(CHECKED_LENGTH - MAGIC_LENGTH);
-    return text + endOfStamp(encoder.encode(text));
+    return text + endOfFormatHeader(encoder.encode(text));
   });
   return encoder.encode(lines.join(''));
 }
 
-function endOfStamp(stamp: Uint8Array): string {
-  return ` ${(fnv1a(FNV_OFFSET_BASIS, stamp, 0, CHECKED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
+function endOfFormatHeader(formatHeader: Uint8Array): string {
+  return ` ${(fnv1a(FNV_OFFSET_BASIS, formatHeader, 0, CHECKED_LENGTH) >>> 0).toString(16).padStart(8, '0')}\n`;
 }
 
-/** @throws AeronError FORMAT_TOO_NEW if an intact stamp names a newer version, or a format that is unknown. */
-export function refuseNewerStamps(content: Uint8Array, path: string): void {
-  for (let end = STAMP_LENGTH; end <= Math.min(content.length, MAX_STAMPS_LENGTH); end += STAMP_LENGTH) {
-    const stamp = content.subarray(end - STAMP_LENGTH, end);
-    const text = String.fromCharCode(...stamp);
-    if (text.endsWith(endOfStamp(stamp))) {
+/** @throws AeronError FORMAT_TOO_NEW if an intact format header names a newer version, or a format that is unknown. */
+export function refuseNewerFormats(content: Uint8Array, path: string): void {
+  for (
+    let end = FORMAT_HEADER_LENGTH;
+    end <= Math.min(content.length, MAX_FORMAT_HEADERS_LENGTH);
+    end += FORMAT_HEADER_LENGTH
+  ) {
+    const formatHeader = content.subarray(end - FORMAT_HEADER_LENGTH, end);
+    const text = String.fromCharCode(...formatHeader);
+    if (text.endsWith(endOfFormatHeader(formatHeader))) {
       const magic = text.slice(0, MAGIC_LENGTH).trimEnd();
       const format = Object.values(FORMATS).find((each) => each.magic === magic) ?? { magic, version: 0 };
       refuseNewer(format, Number(text.slice(MAGIC_LENGTH, CHECKED_LENGTH)), `path=${path}`);
@@ -111,19 +116,23 @@ export function refuseNewerStamps(content: Uint8Array, path: string): void {
   }
 }
 
-/** @returns what follows the stamps; undefined if they are damaged. @throws AeronError FORMAT_TOO_NEW. */
-export function behindStamps(stamps: Uint8Array, content: Uint8Array, path: string): Uint8Array | undefined {
-  refuseNewerStamps(content, path);
-  return stamps.every((byte, at) => content[at] === byte) ? content.subarray(stamps.length) : undefined;
+/** @returns what follows the format headers; undefined if they are damaged. @throws AeronError FORMAT_TOO_NEW. */
+export function behindFormatHeaders(
+  formatHeaders: Uint8Array,
+  content: Uint8Array,
+  path: string,
+): Uint8Array | undefined {
+  refuseNewerFormats(content, path);
+  return formatHeaders.every((byte, at) => content[at] === byte) ? content.subarray(formatHeaders.length) : undefined;
 }
 
-export function encodeStampedJson(format: Format, value: unknown): Uint8Array {
-  return new TextEncoder().encode(`${String.fromCharCode(...stampsOf(format))}${JSON.stringify(value)}\n`);
+export function encodeVersionedJson(format: Format, value: unknown): Uint8Array {
+  return new TextEncoder().encode(`${String.fromCharCode(...formatHeadersOf(format))}${JSON.stringify(value)}\n`);
 }
 
 /** @returns null if the file is damaged. @throws AeronError FORMAT_TOO_NEW. */
-export function decodeStampedJson(format: Format, content: Uint8Array, path: string): unknown {
-  const json = behindStamps(stampsOf(format), content, path);
+export function decodeVersionedJson(format: Format, content: Uint8Array, path: string): unknown {
+  const json = behindFormatHeaders(formatHeadersOf(format), content, path);
   try {
     return json === undefined ? null : JSON.parse(new TextDecoder().decode(json));
   } catch {

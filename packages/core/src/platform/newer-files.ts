@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The check that comes before the first write to a directory, because each start repairs what it can't read. */
-import { FORMATS, type Format, MAX_STAMPS_LENGTH, refuseNewerStamps } from '../base/formats.ts';
+import { FORMATS, type Format, MAX_FORMAT_HEADERS_LENGTH, refuseNewerFormats } from '../base/formats.ts';
 import { withOpenFile } from './durable-files.ts';
 import type { Files } from './platform.ts';
 
-/** The reader of such a file reports that in its own words, or repairs it. It checks the stamps again. */
+/** The reader of such a file reports that in its own words, or repairs it. It checks the format headers again. */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
 
-/** Reads the stamps of our files in a directory, which need not exist. @throws AeronError FORMAT_TOO_NEW. */
+/** Reads the format headers of our files in a directory, which need not exist. @throws AeronError FORMAT_TOO_NEW. */
 export function refuseNewerFiles(files: Files, directory: string): void {
   const formats: readonly Format[] = Object.values(FORMATS);
-  const head = new Uint8Array(MAX_STAMPS_LENGTH);
+  const head = new Uint8Array(MAX_FORMAT_HEADERS_LENGTH);
   for (const name of ifReadable(() => files.list(directory)) ?? []) {
     if (formats.some(({ fileName }) => fileName?.test(name))) {
       const path = `${directory}/${name}`;
       const length = ifReadable(() => withOpenFile(files, path, 'read', (file) => file.read(0, head, 0, head.length)));
-      refuseNewerStamps(head.subarray(0, length ?? 0), path);
+      refuseNewerFormats(head.subarray(0, length ?? 0), path);
     }
   }
 }

@@ -27,5 +27,5 @@ it('receive timestamps are written without allocating', () => {
   const timestamp = new ReceiveTimestamp({ epochMs: () => 1_700_000_000_000, nanoTime: () => 5_000 }, 0);
   const frames = [0, 1, 2].map((i) => dataFrame(i * 64, payloadOf(32, i), { flags: i === 1 ? 0x40 : 0x80 }));
   const buffer = new AtomicBuffer(Uint8Array.from(Buffer.concat([new Uint8Array(12), ...frames])));
-  expect(allocationPerCall(() => timestamp.stamp(buffer, 12, 192), CALLS)).toBeLessThan(8);
+  expect(allocationPerCall(() => timestamp.writeTo(buffer, 12, 192), CALLS)).toBeLessThan(8);
 });

@@ -604,11 +604,11 @@ describe('receive timestamps', () => {
     harness.peer.packet(...frames);
     harness.run(1 * MS);
     const term = harness.image.log.terms[0]?.bytes.slice(0, 256) as Uint8Array;
-    const stamps = [40, 168].map((offset) => new DataView(term.buffer).getBigInt64(offset, true));
+    const timestamps = [40, 168].map((offset) => new DataView(term.buffer).getBigInt64(offset, true));
     const nowMs = harness.platform.clock.epochMs();
-    for (const stamp of stamps) {
-      expect(Number(stamp / 1_000_000n)).toBeGreaterThanOrEqual(nowMs - 2);
-      expect(Number(stamp / 1_000_000n)).toBeLessThanOrEqual(nowMs);
+    for (const timestamp of timestamps) {
+      expect(Number(timestamp / 1_000_000n)).toBeGreaterThanOrEqual(nowMs - 2);
+      expect(Number(timestamp / 1_000_000n)).toBeLessThanOrEqual(nowMs);
     }
     const expected = Uint8Array.from(Buffer.concat(frames));
     expected.set(term.slice(40, 48), 40);

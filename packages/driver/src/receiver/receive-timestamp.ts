@@ -19,10 +19,10 @@ export class ReceiveTimestamp {
   }
 
   /** @param length of the datagram at `offset`, whose frames were validated. */
-  stamp(buffer: AtomicBuffer, offset: number, length: number): void {
+  writeTo(buffer: AtomicBuffer, offset: number, length: number): void {
     let at = 0;
     while (at < length) {
-      this.#timestamp.stamp(buffer, offset + at, length - at);
+      this.#timestamp.writeTo(buffer, offset + at, length - at);
       at += alignFrame(buffer.getInt32(offset + at + DATA_HEADER_FRAME_LENGTH_OFFSET));
     }
   }

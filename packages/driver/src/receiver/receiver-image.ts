@@ -357,7 +357,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   #insert(datagram: ReceivedDatagram, termCount: number, termOffset: number): void {
     const { buffer, offset, length } = datagram;
     this.#hasNewData = true;
-    this.#timestamp?.stamp(buffer, offset, length);
+    this.#timestamp?.writeTo(buffer, offset, length);
     const term = this.#dependencies.log.terms[indexByTermCount(termCount)];
     if (term !== undefined) {
       insertPacket(term, termOffset, buffer, offset, length);

@@ -595,7 +595,7 @@ describe('a unicast name', () => {
 });
 
 describe('send timestamps', () => {
-  function stamped(sendTimestampOffset: number) {
+  function withTimestamps(sendTimestampOffset: number) {
     const harness = new SenderHarness();
     const peer = harness.peer(harness.open(udpChannel({ sendTimestampOffset })));
     const publication = harness.add();
@@ -606,7 +606,7 @@ describe('send timestamps', () => {
   }
 
   it('are written into the first frame of a datagram, in ns since 1970', () => {
-    const { harness, peer, publication } = stamped(8);
+    const { harness, peer, publication } = withTimestamps(8);
     publication.publish(100, 0);
     publication.publish(100, 0);
     const nowNs = BigInt(harness.platform.clock.epochMs() + 1) * 1_000_000n;
@@ -618,7 +618,7 @@ describe('send timestamps', () => {
   });
 
   it('can be written into the reserved value', () => {
-    const { peer, publication, harness } = stamped(-8);
+    const { peer, publication, harness } = withTimestamps(-8);
     publication.publish(8);
     harness.run(ROUND_TRIP);
     const [{ buffer }] = peer.takeData() as [ReceivedFrame];
@@ -627,17 +627,17 @@ describe('send timestamps', () => {
   });
 
   it('are omitted in short frames, in heartbeats, and in frames that do not start a message', () => {
-    const { peer, publication, harness } = stamped(96);
+    const { peer, publication, harness } = withTimestamps(96);
     publication.publish(103);
     publication.publish(3000);
     harness.run(20 * MS);
     const frames = peer.takeData();
     expect(frames).toHaveLength(4);
-    const stamps = frames.map(({ buffer }) => buffer.getBigInt64(DATA_HEADER_BLOCK_LENGTH + 96));
+    const timestamps = frames.map(({ buffer }) => buffer.getBigInt64(DATA_HEADER_BLOCK_LENGTH + 96));
     const untouched = BigInt.asIntN(64, 0xaaaaaaaaaaaaaaaan);
-    expect(stamps[0]).toBe(0xaaaaaaaaaaaaaan); // 7 bytes, then the end of the message
-    expect(stamps[1]).toBeGreaterThan(1_700_000_000_000_000_000n);
-    expect(stamps.slice(2)).toEqual([untouched, untouched]);
+    expect(timestamps[0]).toBe(0xaaaaaaaaaaaaaan); // 7 bytes, then the end of the message
+    expect(timestamps[1]).toBeGreaterThan(1_700_000_000_000_000_000n);
+    expect(timestamps.slice(2)).toEqual([untouched, untouched]);
     harness.run(SECOND);
     expect(peer.takeHeartbeats().every(({ buffer }) => buffer.getBigInt64(24) === 0n)).toBe(true);
   });

@@ -123,7 +123,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (this.#isLost(buffer, offset, length, address)) {
       return length;
     }
-    this.#timestamp?.stamp(buffer, offset, length);
+    this.#timestamp?.writeTo(buffer, offset, length);
     return destinations === undefined
       ? this.sendDatagram(buffer, offset, length, address)
       : destinations.send(this, buffer, offset, length);
@@ -137,7 +137,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     if (this.#isLost(buffer, offset, length, address)) {
       return length;
     }
-    this.#timestamp?.stamp(buffer, offset, length);
+    this.#timestamp?.writeTo(buffer, offset, length);
     return this.sendDatagram(buffer, offset, length, address);
   }
 
@@ -384,7 +384,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   #sendWhole(buffer: AtomicBuffer, offset: number, run: TermRun, address: SocketAddress | undefined): number {
-    this.#stampRun(buffer, offset, run);
+    this.#timestampRun(buffer, offset, run);
     return this.destinations === undefined || address !== undefined
       ? this.sendDatagrams(buffer, offset, run, address ?? this.#address)
       : this.destinations.sendRun(this, buffer, offset, run);
@@ -426,12 +426,12 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  #stampRun(buffer: AtomicBuffer, offset: number, run: TermRun): void {
+  #timestampRun(buffer: AtomicBuffer, offset: number, run: TermRun): void {
     const timestamp = this.#timestamp;
     if (timestamp !== undefined) {
       let at = offset;
       for (let i = 0; i < run.count; i++) {
-        timestamp.stamp(buffer, at, run.lengths[i] as number);
+        timestamp.writeTo(buffer, at, run.lengths[i] as number);
         at += run.lengths[i] as number;
       }
     }

@@ -41,7 +41,7 @@ export class SendTimestamp {
   }
 
   /** @param length of the datagram at `offset`. */
-  stamp(buffer: AtomicBuffer, offset: number, length: number): void {
+  writeTo(buffer: AtomicBuffer, offset: number, length: number): void {
     if (length < DATA_HEADER_BLOCK_LENGTH || buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET) !== FrameType.DATA) {
       return;
     }

@@ -8,16 +8,23 @@
 
 import type { Cluster } from '@aeron/cluster';
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { behindStamps, FNV_OFFSET_BASIS, FORMATS, fnv1a, STAMP_LENGTH, stampsOf } from '@aeron/core/internal';
+import {
+  behindFormatHeaders,
+  FNV_OFFSET_BASIS,
+  FORMAT_HEADER_LENGTH,
+  FORMATS,
+  fnv1a,
+  formatHeadersOf,
+} from '@aeron/core/internal';
 import { messageOf } from '@aeron/services/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
 /** Two slots are written in turn, so that a kill leaves one whole. */
 const SLOT_LENGTH = 32;
-const FIRST_SLOT = STAMP_LENGTH;
+const FIRST_SLOT = FORMAT_HEADER_LENGTH;
 const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
-const STAMP = stampsOf(FORMATS.results);
+const FORMAT_HEADER = formatHeadersOf(FORMATS.results);
 const POSITION = 0;
 const TIME = 8;
 const HASH = 16;
@@ -89,7 +96,7 @@ export class ResultRecord {
     this.#expected = newestRecord(view, this.#path);
     this.#file = { view, unmap: () => mapped.unmap() };
     if (this.#expected === undefined) {
-      new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(STAMP);
+      new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH).fill(0).set(FORMAT_HEADER);
     }
   }
 }
@@ -99,8 +106,8 @@ export function newestRecord(
   view: DataView,
   path: string,
 ): { logPosition: number; time: number; hash: number } | undefined {
-  const slots = behindStamps(STAMP, new Uint8Array(view.buffer, view.byteOffset, view.byteLength), path);
-  return (slots?.length === FILE_LENGTH - STAMP_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
+  const slots = behindFormatHeaders(FORMAT_HEADER, new Uint8Array(view.buffer, view.byteOffset, view.byteLength), path);
+  return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
     .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(view, offset))
     .map((offset) => ({
       logPosition: view.getFloat64(offset + POSITION, true),

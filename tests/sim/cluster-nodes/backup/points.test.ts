@@ -2,7 +2,7 @@
 /** Restore points. See ADR 257. */
 import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
 import { StoredLog } from '@aeron/cluster/tools/stored-log';
-import { FORMATS, stampsOf } from '@aeron/core/internal';
+import { FORMATS, formatHeadersOf } from '@aeron/core/internal';
 import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
 import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
 import { inVault, Vault } from './vault.ts';
@@ -116,7 +116,7 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     vault.flip('points/00000005.point');
     expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');
     await vault.expectRestore({ pointId: 2 }, lengths);
-    vault.files.write(`${BACKUP}/points/00000005.point`, stampsOf({ ...FORMATS.restorePoint, version: 2 }));
+    vault.files.write(`${BACKUP}/points/00000005.point`, formatHeadersOf({ ...FORMATS.restorePoint, version: 2 }));
     expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
   }));
 

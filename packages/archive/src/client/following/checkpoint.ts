@@ -4,8 +4,8 @@ import { delay } from '@aeron/client/internal';
 import {
   AeronError,
   ConfigurationError,
-  decodeStampedJson,
-  encodeStampedJson,
+  decodeVersionedJson,
+  encodeVersionedJson,
   type FileSync,
   type Files,
   FORMATS,
@@ -94,7 +94,8 @@ export class CheckpointFile {
     }
     const content = this.#files.read(this.path);
     return (
-      CHECKPOINT.decode(decodeStampedJson(FORMATS.checkpoint, content, this.path)) ?? new TextDecoder().decode(content)
+      CHECKPOINT.decode(decodeVersionedJson(FORMATS.checkpoint, content, this.path)) ??
+      new TextDecoder().decode(content)
     );
   }
 
@@ -104,7 +105,7 @@ export class CheckpointFile {
       return;
     }
     this.#files.createDirectories(this.#directory);
-    const content = encodeStampedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
+    const content = encodeVersionedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
     for (const sync of replaceFileInBackground(this.#files, this.path, content)) {
       await this.#completed(sync);
     }

@@ -4,8 +4,8 @@
  * meanwhile, it finishes them when it starts again. Another archive may have used the directory since.
  */
 import {
-  decodeStampedJson,
-  encodeStampedJson,
+  decodeVersionedJson,
+  encodeVersionedJson,
   type FileSync,
   FORMATS,
   isAeronError,
@@ -127,7 +127,7 @@ export class PendingChanges {
       return [];
     }
     try {
-      const stored = decodeStampedJson(FORMATS.pendingChanges, files.read(this.#path), this.#path);
+      const stored = decodeVersionedJson(FORMATS.pendingChanges, files.read(this.#path), this.#path);
       const content = Array.isArray(stored) ? stored.map(CHANGE.decode) : undefined;
       if (!content?.every(isPendingChange)) {
         throw new Error('unknown content');
@@ -196,7 +196,7 @@ export class PendingChanges {
   }
 
   #content(): Uint8Array {
-    return encodeStampedJson(FORMATS.pendingChanges, Array.from(this.#changes, CHANGE.encode));
+    return encodeVersionedJson(FORMATS.pendingChanges, Array.from(this.#changes, CHANGE.encode));
   }
 }
 
