@@ -185,7 +185,7 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A standby of another incarnation sends its reader on only because of the incarnation.
+        // A standby of another incarnation redirects its reader only because the incarnations differ.
         if (!mayFollow || (namedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
           continue;

@@ -195,7 +195,7 @@ export function* findDamage(name: string, read: ReadBytes, stretches: readonly S
     problem ??= reader.problem;
   }
   problem ??= damaged.some(({ isForeign }) => isForeign)
-    ? 'it has bytes of another incarnation'
+    ? 'it has bytes from another incarnation of the cluster'
     : 'blocks are not intact';
   return { damaged, problem };
 }

@@ -10,7 +10,7 @@ import type { FileRange, FileSource } from './file-sources.ts';
 /** The next source is asked too if one has not answered in this time. */
 const PATIENCE_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
-const OTHER_INCARNATION = 'its copy is of another incarnation';
+const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
 
 /** The sources for any number of files. A source is connected only when those before it have not delivered. */
 export class SourcePool {

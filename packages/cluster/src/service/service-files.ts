@@ -113,7 +113,10 @@ export class ServiceFiles {
     const { damage } = this.#dependencies;
     const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_LENGTH);
     if (rangeAt(file.givenUp, position) !== undefined) {
-      throw new AeronError('INVALID_ARGUMENT', `the block is given up: name=${name} position=${position}`);
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `the block is lost, because the service has given it up: name=${name} position=${position}`,
+      );
     }
     const { end } =
       this.#window(name, position, position + FILE_BLOCK_HEADER_LENGTH).headerAt(position, file.length) ?? {};

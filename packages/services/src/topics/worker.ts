@@ -370,7 +370,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     if (hasCode(error, 'CLOSED') || hasCode(error, 'INCARNATION_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
-    // These two would come at each attempt. All others end when somebody makes room, or repairs the rights.
+    // These two would come at each attempt. All others end when somebody makes room, or corrects the rights.
     const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
     this.#fail(holding, isOwn ? 'failed' : 'refused', error, null);
   }

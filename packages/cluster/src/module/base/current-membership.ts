@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The members of the cluster as this member has stored them. All parts of the module take them from here. */
+/**
+ * The members of the cluster as this member has stored them. All parts of the consensus module take them from here. A
+ * service has its own view of them, in `service/membership.ts`.
+ */
 import { AeronError } from '@aeron/core';
 import { type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../consensus/addresses.ts';

@@ -63,8 +63,8 @@ export class Maintenance {
   }
 
   /**
-   * Makes one attempt, at once, because the checks of a change hold only for now. Whoever wants the change sees from
-   * the membership whether it has happened.
+   * Makes one attempt, at once, because the checks of a change hold only for now. The caller looks at the current
+   * membership to learn whether the change has happened.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });

@@ -28,7 +28,7 @@ const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
 /** An error names damage that goes on for up to this many spans as one range. */
 const MAX_NAMED_GAP_COUNT = 32;
-const FOREIGN_PROBLEM = 'the bytes belong to another topic or incarnation';
+const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
 export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
 
