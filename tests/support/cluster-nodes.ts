@@ -193,8 +193,8 @@ export class ClusterNodes implements AsyncDisposable {
    */
   serveTopics(memberId: number, args: readonly string[] = [], program = TOPICS_PROGRAM): Child {
     const place = [`--self=${this.addresses[memberId]}`, `--directory=${this.directory(memberId)}`];
-    const isFounder = !args.some((arg) => arg.startsWith('--join'));
-    const peers = isFounder && this.addresses.length > 1 ? [`--peers=${this.addresses}`] : [];
+    const isInitialMember = !args.some((arg) => arg.startsWith('--join'));
+    const peers = isInitialMember && this.addresses.length > 1 ? [`--peers=${this.addresses}`] : [];
     const defines = definesOf(this.#serveProperties(memberId));
     return this.run(memberId, program, ['serve', ...place, ...peers, ...defines, ...args]);
   }
