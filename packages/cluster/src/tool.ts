@@ -8,7 +8,7 @@ export { ClusterRandom } from './service/cluster-random.ts';
 export { containerSettings } from './service/container-settings.ts';
 export { importService } from './service/import-service.ts';
 export { createToolCall, runCommand } from './tools/cluster-tool.ts';
-export { COMMANDS, type CommandRow, withMark } from './tools/commands.ts';
+export { CLUSTER_COMMANDS, type CommandRow, withMark } from './tools/commands.ts';
 export { withNode } from './tools/live-node.ts';
 export { queryMembers } from './tools/members.ts';
 export { scratchDirectoryOf } from './tools/own-archive.ts';

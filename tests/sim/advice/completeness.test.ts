@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { COMMANDS as ARCHIVE_COMMANDS } from '@aeron/archive/tools/archive-tool';
 import { REMEDIES } from '@aeron/cluster/consensus/refusals';
-import { COMMANDS as CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
+import { CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
 import { BACKUP_COMMANDS } from '@aeron/topics/tool/backup-commands';
 import { COMMANDS as TOPIC_COMMANDS } from '@aeron/topics/tool/commands';
 import { COMMANDS as TYPED_COMMANDS } from '@aeron/typed/tools/commands';

@@ -17,7 +17,7 @@ import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { isMirror } from '../points/backup-directory.ts';
-import { COMMANDS, type CommandRow } from './commands.ts';
+import { CLUSTER_COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
 import { archivePlacesOf } from './stored-log.ts';
@@ -61,7 +61,7 @@ export class ClusterTool {
    * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
    */
   run(command: string, ...args: readonly string[]): Promise<number> {
-    return runCommand(this.#call, COMMANDS, command, args);
+    return runCommand(this.#call, CLUSTER_COMMANDS, command, args);
   }
 
   /** Asks the running member about the cluster. @throws AeronError TIMEOUT if it does not answer. */

@@ -37,7 +37,7 @@ export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> exte
   readonly run: (call: Call, args: readonly string[]) => number | Promise<number>;
 }
 
-export const COMMANDS: Readonly<Record<string, CommandRow>> = {
+export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   members: {
     group: 'See the state',
     doc: 'Prints the role, the address and the build of each member, whether it is reachable, and how far it is behind.',

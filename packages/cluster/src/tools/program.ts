@@ -4,13 +4,13 @@ import { AeronError, type CommandInfo, findCommand, nodePlatform, type SettingsT
 import type { Program, ProgramCall } from '@aeron/core/program';
 import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { ClusterTool } from './cluster-tool.ts';
-import { COMMANDS } from './commands.ts';
+import { CLUSTER_COMMANDS } from './commands.ts';
 import { clusterToolSettings, TOOL_OPTIONS } from './tool-call.ts';
 
 export const clusterToolProgram: Program<typeof clusterToolSettings> = {
   name: 'cluster-tool',
   description: 'Inspects and controls the members of a cluster',
-  commands: COMMANDS,
+  commands: CLUSTER_COMMANDS,
   arguments: [
     { usage: '<cluster-dir>', doc: 'the cluster directory of a member or a backup' },
     { usage: '<command>', doc: 'what to do' },
@@ -26,7 +26,7 @@ export const clusterToolProgram: Program<typeof clusterToolSettings> = {
     'cluster-tool /backups/votes restore /data/cluster /data/archive --to 2030-01-31T14:05:00Z',
   ],
   run: async (call) => {
-    const { directory, command, args, options } = readToolArguments(call, COMMANDS);
+    const { directory, command, args, options } = readToolArguments(call, CLUSTER_COMMANDS);
     return await new ClusterTool(directory, options).run(command, ...args);
   },
 };

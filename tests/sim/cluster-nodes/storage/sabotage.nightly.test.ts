@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Both invariants of the scenario `storage` must be able to fail. Each test breaks the product. */
 import { StorageReserve } from '@aeron/cluster/module/operating/storage-reserve';
-import { COMMANDS as CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
+import { CLUSTER_COMMANDS } from '@aeron/cluster/tools/commands';
 import { COMMANDS as TOPIC_COMMANDS } from '@aeron/topics/tool/commands';
 import type { EpisodeName } from './plan.ts';
 import { StorageRun } from './storage-run.ts';
