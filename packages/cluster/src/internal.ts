@@ -3,7 +3,7 @@
 
 export { formatClusterMembers, formatIngressEndpoints, memberAt } from './config/cluster-members.ts';
 export { directorySettings } from './config/directory-settings.ts';
-export { ENGINE, type Engine, requireLevel } from './config/engine.ts';
+export { requireFeatureLevel, SUPPORTED_LEVELS, type SupportedLevels } from './config/feature-levels.ts';
 export { DISK_EXHAUSTED, DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel } from './consensus/disk-levels.ts';
 export { FILE_BLOCK_HEADER_LENGTH } from './files/file-blocks.ts';
 export { storedMembers } from './files/member-record.ts';

@@ -13,7 +13,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { SeededRandom } from '@aeron/core/testing';
 import type * as topics from '@aeron/topics';
-import { ENGINE } from '../../../packages/cluster/src/config/engine.ts';
+import { SUPPORTED_LEVELS } from '../../../packages/cluster/src/config/feature-levels.ts';
 import { Child, type Ended } from '../../support/child.ts';
 import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { requireCorrect } from '../../support/topics/checker.ts';
@@ -24,7 +24,7 @@ import { until } from '../../support/until.ts';
 import { installTestBuild, NEW_HEADER } from './test-build.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
-const NEW_LEVEL = ENGINE.newestLevel + 1;
+const NEW_LEVEL = SUPPORTED_LEVELS.newestLevel + 1;
 /** For the longest call of a planned restart. That depends on free processors, so a miss does not fail the run. */
 const TARGET_MS = 250;
 /** A member runs for this long before the next one is restarted. */
@@ -58,7 +58,7 @@ process.on('exit', () => {
 });
 
 const operator = (await connect({ build: 'old', way: 'udp' })) as topics.TopicClient;
-const oldLevel = await operator.admin.holdLevel(true);
+const oldLevel = await operator.admin.holdFeatureLevel(true);
 let connectCount = 0;
 const workload = new TopicWorkload(
   {
@@ -81,18 +81,18 @@ await until(() => probes.stdout !== '', 'the probes have connected', 120_000);
 await roll('new');
 await expectLevel(oldLevel, undefined);
 await roll('old');
-await operator.admin.holdLevel(false);
+await operator.admin.holdFeatureLevel(false);
 await restart(0, 'new', 'SIGTERM');
 await restart(1, 'new', 'SIGKILL');
 await expectLevel(oldLevel, undefined);
 await restart(2, 'new', 'SIGTERM');
-await until(async () => (await operator.status()).engineLevel === NEW_LEVEL, 'the level has risen');
+await until(async () => (await operator.status()).featureLevel === NEW_LEVEL, 'the level has risen');
 await expectLevel(NEW_LEVEL, 'new');
-await until(() => nodes.node(0).stderr.includes('the engine level has risen'), 'member 0 says so');
+await until(() => nodes.node(0).stderr.includes('the feature level has risen'), 'member 0 says so');
 
 await stop(0, 'SIGTERM');
 start(0, 'old');
-match((await nodes.expectEnd(0)).stderr, /too old for the engine level/);
+match((await nodes.expectEnd(0)).stderr, /too old for the feature level/);
 await restart(0, 'new', 'SIGTERM');
 
 probes.process.stdin?.end();
@@ -172,6 +172,6 @@ async function expectLevel(level: number, header: string | undefined): Promise<v
   stopping.abort();
   await working;
   const { headers } = (await topic.deadLetters('failing').last()) ?? {};
-  const { engineLevel } = await operator.status();
-  deepStrictEqual([engineLevel, headers?.['aeron-reason'], headers?.[NEW_HEADER]], [level, 'failed', header]);
+  const { featureLevel } = await operator.status();
+  deepStrictEqual([featureLevel, headers?.['aeron-reason'], headers?.[NEW_HEADER]], [level, 'failed', header]);
 }

@@ -28,7 +28,7 @@ export function installTestBuild(root: string, level: number): string {
   replace(
     'typed',
     /"aeron-reason": dying\.reason,/,
-    (found) => `${found} ...(this.#topics.scalars.engineLevel >= ${level} && { "${NEW_HEADER}": "new" }),`,
+    (found) => `${found} ...(this.#topics.scalars.featureLevel >= ${level} && { "${NEW_HEADER}": "new" }),`,
   );
   replace('typed', /^\/\/ src\/(machine|topics|state|service|client)\/.*?(?=^\/\/ |^export )/gms, reworded);
   return folder;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Members are added, promoted, moved and removed while a client goes on. `SEED=2` gives other runs. */
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
-import { ENGINE } from '@aeron/cluster/config/engine';
+import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { variants } from '../../support/variants.ts';
@@ -112,7 +112,7 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     const roleOf = (node: Node) => (node === leader ? 'leads' : node === standby ? 'is a standby' : 'is a voter');
     const lines = cluster.nodes.map(
       (node) =>
-        `member ${node.id} ${roleOf(node)}: address=${node.address} isReachable=true build=${ENGINE.build} newestLevel=${ENGINE.newestLevel}`,
+        `member ${node.id} ${roleOf(node)}: address=${node.address} isReachable=true build=${SUPPORTED_LEVELS.build} newestLevel=${SUPPORTED_LEVELS.newestLevel}`,
     );
     expect((await tool(cluster, standby, 'members'))[1].replace(/ behindLength=\d+/g, '')).toBe(lines.join('\n'));
 

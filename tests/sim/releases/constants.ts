@@ -6,8 +6,8 @@ import { BUILT_IN_CALLS, type CallRow, RESOURCES } from '@aeron/services/interna
 import ts from 'typescript';
 
 export const ADVICE =
-  'Members of an earlier release would diverge. Raise newestLevel in packages/cluster/src/config/engine.ts, and keep ' +
-  'the old rule wherever scalars.engineLevel is lower. See docs/adr/0286-engine-levels.md.';
+  'Members of an earlier release would diverge. Raise newestLevel in packages/cluster/src/config/feature-levels.ts, and keep ' +
+  'the old rule wherever scalars.featureLevel is lower. See docs/adr/0286-feature-levels.md.';
 
 /** The code that runs in entries of the log, or that decides what members compare. */
 const REPLICATED = [

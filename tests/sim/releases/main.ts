@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run script -- tests/sim/releases/main.ts record` writes the data of the newest engine level. Do that only while
+ * `npm run script -- tests/sim/releases/main.ts record` writes the data of the newest feature level. Do that only while
  * no release has this level. `replay` starts a member from that data.
  */
 import { writeFileSync } from 'node:fs';
-import { ENGINE } from '@aeron/cluster/config/engine';
+import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { replicatedConstants } from './constants.ts';
 import { record, replay } from './recording.ts';
 
 const [, , command] = process.argv;
-const stem = `tests/sim/releases/data/level-${ENGINE.newestLevel}`;
+const stem = `tests/sim/releases/data/feature-level-${SUPPORTED_LEVELS.newestLevel}`;
 
 if (command === 'record') {
   writeFileSync(`${stem}.txt`, `${replicatedConstants('.').join('\n')}\n`);

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path/posix';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
-import { ENGINE } from '@aeron/cluster/config/engine';
+import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import { FORMATS, MAX_FORMAT_HEADERS_LENGTH } from '@aeron/core/internal';
 import type { TypedServiceOptions } from '@aeron/typed/service/typed-service';
@@ -118,12 +118,12 @@ async function checkFormatHeaders(cluster: SimulatedCluster, recorded: Files): P
     }
   }
   const client = await connect(cluster, shop);
-  await client.admin.holdLevel(false);
-  await cluster.poll(async () => (await client.status()).engineLevel === ENGINE.newestLevel);
+  await client.admin.holdFeatureLevel(false);
+  await cluster.poll(async () => (await client.status()).featureLevel === SUPPORTED_LEVELS.newestLevel);
   const formatHeaders = formatHeadersIn(filesOf(cluster, HOST, '/data/cluster'), '/data/cluster/member-state-0.dat');
-  const expected = `${FORMATS.clusterLog.magic}=${ENGINE.newestLevel}`;
+  const expected = `${FORMATS.clusterLog.magic}=${SUPPORTED_LEVELS.newestLevel}`;
   if (!formatHeaders.includes(expected)) {
-    throw new Error(`the record of the member lacks the format header of its engine level: ${expected}. ${advice}`);
+    throw new Error(`the record of the member lacks the format header of its feature level: ${expected}. ${advice}`);
   }
 }
 

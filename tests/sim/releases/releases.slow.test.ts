@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** No change of a replicated rule passes without a new engine level, and no text is such a rule. See ADR 286. */
+/** No change of a replicated rule passes without a new feature level, and no text is such a rule. See ADR 286. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ENGINE } from '@aeron/cluster/config/engine';
+import { SUPPORTED_LEVELS } from '@aeron/cluster/config/feature-levels';
 import { decodeRequest, isList, REQUEST_NAMES } from '@aeron/services/internal';
 import { CALL_NAMES } from '@aeron/typed/service/fixtures/valid-inputs';
 import { Requests } from '@aeron/typed/service/requests';
@@ -15,27 +15,32 @@ import { ADVICE, constantsOf, replicatedConstants } from './constants.ts';
 import { replay, SOURCES } from './recording.ts';
 
 const ROOT = join(__dirname, '..', '..', '..');
-const stemOf = (level: number): string => join(__dirname, 'data', `level-${level}`);
+const stemOf = (level: number): string => join(__dirname, 'data', `feature-level-${level}`);
 
 afterEach(() => jest.restoreAllMocks());
 
-describe.each(range(ENGINE.newestLevel - ENGINE.oldestLevel + 1, ENGINE.oldestLevel))('level %d', (level) => {
-  it.each(SOURCES)('gives the recorded results from the source %s', (name) => replay(`${stemOf(level)}.json.br`, name));
+describe.each(range(SUPPORTED_LEVELS.newestLevel - SUPPORTED_LEVELS.oldestLevel + 1, SUPPORTED_LEVELS.oldestLevel))(
+  'level %d',
+  (level) => {
+    it.each(SOURCES)('gives the recorded results from the source %s', (name) =>
+      replay(`${stemOf(level)}.json.br`, name),
+    );
 
-  it('still has its constants', () => {
-    const present = replicatedConstants(ROOT);
-    const countIn = (lines: string[], line: string): number => lines.filter((each) => each === line).length;
-    const pinned = readFileSync(`${stemOf(level)}.txt`, 'utf8')
-      .trim()
-      .split(/\r?\n/);
-    const changed = pinned.filter((line) => countIn(present, line) < countIn(pinned, line));
-    expect(changed.map((line) => `A replicated constant has changed or gone: ${line}. ${ADVICE}`)).toEqual([]);
-  });
-});
+    it('still has its constants', () => {
+      const present = replicatedConstants(ROOT);
+      const countIn = (lines: string[], line: string): number => lines.filter((each) => each === line).length;
+      const pinned = readFileSync(`${stemOf(level)}.txt`, 'utf8')
+        .trim()
+        .split(/\r?\n/);
+      const changed = pinned.filter((line) => countIn(present, line) < countIn(pinned, line));
+      expect(changed.map((line) => `A replicated constant has changed or gone: ${line}. ${ADVICE}`)).toEqual([]);
+    });
+  },
+);
 
 it('the log of the newest level has each built-in call', async () => {
   const onMessage = jest.spyOn(Requests.prototype, 'onMessage');
-  await replay(`${stemOf(ENGINE.newestLevel)}.json.br`, 'killed');
+  await replay(`${stemOf(SUPPORTED_LEVELS.newestLevel)}.json.br`, 'killed');
   const names = onMessage.mock.calls
     .flatMap(([, message]) => (isList(message) ? message : [message]))
     .flatMap((message) => decodeRequest(message) ?? [])
@@ -50,7 +55,7 @@ it('a constant is pinned by its numbers, and not by its texts or its layout', ()
   expect(constantsOf("const LIMIT = { count: 5 * KIB, doc: 'too many' };")).not.toEqual(pinned);
 });
 
-/** Replays with a changed copy of the engine. */
+/** Replays with a changed copy of the sources. */
 async function replayWith(name: string, change: (source: string) => string) {
   const outfile = join(ROOT, '.build', 'releases', `${name}.mjs`);
   const filter = /packages.(services.src|typed.src.(machine|topics|state|service|client))/;

@@ -47,7 +47,7 @@ export async function useEverything(cluster: SimulatedCluster, name: string): Pr
   for (const idempotencyKey of [name, name, undefined]) {
     await attempt(client.place(name, { idempotencyKey }));
   }
-  await admin.holdLevel(true);
+  await admin.holdFeatureLevel(true);
   await admin.grant('ann', ['read', 'publish'], `${name}*`);
   await admin.revoke('ann', ['publish'], `${name}*`);
   await admin.grant('bob', ['read'], name);

@@ -50,7 +50,7 @@ export interface MemberState {
   readonly behindLength: number;
   /** The release that it last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not know. */
   readonly build: string;
-  /** The highest engine level that this build can run; 0 if the leader does not know. */
+  /** The highest feature level that this build can run; 0 if the leader does not know. */
   readonly newestLevel: number;
 }
 

@@ -35,6 +35,6 @@ export const SERVICE_METRICS = {
   used: ['gauge', 'How much of a limit is used. Where each caller has a quota, by the caller that is nearest to it.'],
   limit: ['gauge', 'How much may be used.'],
   version: ['gauge', 'The version whose rules apply.'],
-  engine_level: ['gauge', 'The level of the built-in rules that applies.'],
-  engine_level_held: ['gauge', 'It is 1 while an operator keeps that level from rising.'],
+  feature_level: ['gauge', 'The feature level of the cluster: the version of the built-in rules.'],
+  feature_level_held: ['gauge', 'It is 1 while an operator keeps the feature level from rising.'],
 } as const;

@@ -87,29 +87,29 @@ export async function showMembers(call: ClusterToolCall): Promise<number> {
       membership && {
         askedId: membership.memberId,
         members: (known ?? statesOf(membership)).map(rowOf),
-        engine: engineOf(node),
+        featureLevel: featureLevelOf(node),
       }
     );
   });
   if (shown === undefined) {
     return fail(call, 'timeout waiting for response from node');
   }
-  const { askedId, members, engine } = shown;
+  const { askedId, members, featureLevel } = shown;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [...members.map(readableLine), ...(leaderId === null ? [`member ${askedId} knows no leader`] : [])];
-  if (engine !== undefined) {
-    lines.push(`the cluster has engine level ${engine.level}${engine.isHeld ? ', which is held' : ''}`);
+  if (featureLevel !== undefined) {
+    lines.push(`the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which is held' : ''}`);
   }
-  call.print(lines.join('\n'), { askedId, leaderId, members, ...(engine && { engine }) });
+  call.print(lines.join('\n'), { askedId, leaderId, members, ...(featureLevel && { featureLevel }) });
   return EXIT_SUCCESS;
 }
 
 /** @returns undefined unless the member runs a typed service that has begun. */
-function engineOf({ aeron: { countersReader } }: LiveNode): { level: number; isHeld: boolean } | undefined {
+function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: number; isHeld: boolean } | undefined {
   const gaugeOf = (id: number) => [countersReader.getCounterLabel(id), countersReader.getCounterValue(id)] as const;
   const gauges = new Map(readCounters(countersReader, SERVICE_METRIC_TYPE_ID, gaugeOf));
-  const level = gauges.get('engine_level') ?? 0;
-  return level === 0 ? undefined : { level, isHeld: gauges.get('engine_level_held') === 1 };
+  const level = gauges.get('feature_level') ?? 0;
+  return level === 0 ? undefined : { level, isHeld: gauges.get('feature_level_held') === 1 };
 }
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;

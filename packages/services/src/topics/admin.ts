@@ -100,12 +100,12 @@ export interface AdminCalls {
   /** Gives the messages of an instance to others. Its loop fails with FENCED. @param instance an id of `inspect`. */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**
-   * Keeps the engine level from rising, so that the members can go back to their last release after an upgrade. With
+   * Keeps the feature level from rising, so that the members can go back to their last release after an upgrade. With
    * `false`, the level rises as soon as all voters can run a higher one.
    *
    * @returns the present level.
    */
-  holdLevel(isHeld: boolean, options?: CallOptions): Promise<number>;
+  holdFeatureLevel(isHeld: boolean, options?: CallOptions): Promise<number>;
 }
 
 async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
@@ -155,7 +155,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       await link.command('aeron.skip', { topic, consumer, offset, isSentBack }, options);
     },
     evict: (topic, consumer, instance, options) => link.command('aeron.evict', { topic, consumer, instance }, options),
-    holdLevel: (isHeld, options) => link.command('aeron.holdLevel', { isHeld }, options),
+    holdFeatureLevel: (isHeld, options) => link.command('aeron.holdFeatureLevel', { isHeld }, options),
     async acceptLoss(topic, given = {}) {
       refuseUnknown('acceptLoss', given, ['force', 'signal', 'timeoutMs']);
       const { force = false, ...options } = given;

@@ -165,7 +165,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Says that a member has the code of the next version, or of a higher engine level. The other one may be 0.',
+    doc: 'Says that a member has the code of the next version, or of a higher feature level. The other one may be 0.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -173,7 +173,7 @@ export const BUILT_IN_CALLS = {
       version: COUNT,
       schemaHash: NAME,
       needsActivation: FLAG,
-      engineLevel: COUNT,
+      featureLevel: COUNT,
       secret: NAME,
     },
     result: NOTHING,
@@ -417,9 +417,9 @@ export const BUILT_IN_CALLS = {
     grows: [],
     work: RARE_WORK,
   },
-  'aeron.holdLevel': {
+  'aeron.holdFeatureLevel': {
     kind: 'command',
-    doc: 'Keeps the engine level from rising, or lets it rise again.',
+    doc: 'Keeps the feature level from rising, or lets it rise again.',
     fields: { isHeld: FLAG },
     result: plain<number>('the present level'),
     right: 'admin',

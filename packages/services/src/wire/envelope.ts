@@ -96,7 +96,7 @@ export interface SetLimit {
   readonly length: number | null;
 }
 
-/** A member has the code of the version that follows `fromVersion`, or of a higher engine level. */
+/** A member has the code of the version that follows `fromVersion`, or of a higher feature level. */
 export interface Announcement {
   readonly memberId: number;
   readonly voterIds: readonly number[];
@@ -104,7 +104,7 @@ export interface Announcement {
   readonly version: number;
   readonly schemaHash: string;
   readonly needsActivation: boolean;
-  readonly engineLevel: number;
+  readonly featureLevel: number;
 }
 
 /** It has no answer. */
@@ -126,7 +126,7 @@ export interface FirstVersion {
   readonly heapLength: number;
   readonly diskLength: number;
   readonly reserveLength: number;
-  readonly engineLevel: number;
+  readonly featureLevel: number;
 }
 
 export interface Failure {
@@ -158,9 +158,9 @@ export interface ServiceStatus {
   /** The last version whose migration has failed; 0 if there is none. */
   readonly failedVersion: number;
   /** The level of the built-in rules. It rises when all voters run a release that has a higher one. */
-  readonly engineLevel: number;
-  /** Whether an operator keeps it from rising, with `admin.holdLevel`. */
-  readonly isLevelHeld: boolean;
+  readonly featureLevel: number;
+  /** Whether an operator keeps it from rising, with `admin.holdFeatureLevel`. */
+  readonly isFeatureLevelHeld: boolean;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
   /** The bytes that rows and timers take of `tableMemoryLength`. */
@@ -220,7 +220,7 @@ type AnnouncementFields = readonly [
   version: number,
   schemaHash: string,
   needsActivation: boolean,
-  engineLevel: number,
+  featureLevel: number,
 ];
 type RequestFields =
   | readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number]
@@ -320,26 +320,26 @@ export function idOf(message: unknown): number | null {
 
 /** @param fields of a checked request, or from a snapshot. */
 export function decodeAnnouncement(fields: unknown): Announcement {
-  const [, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel] =
+  const [, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel] =
     fields as AnnouncementFields;
-  return { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel };
+  return { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel };
 }
 
 export function announcementFields(announcement: Announcement): AnnouncementFields {
-  const { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel } = announcement;
-  return [ANNOUNCE, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, engineLevel];
+  const { memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel } = announcement;
+  return [ANNOUNCE, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel];
 }
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel = 0] = Array.isArray(message)
+  const [version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel = 0] = Array.isArray(message)
     ? message
     : [];
   return isCount(version) &&
     isName(schemaHash) &&
     isName(secret) &&
-    [heapLength, diskLength, reserveLength, engineLevel].every(isCount)
-    ? { version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel }
+    [heapLength, diskLength, reserveLength, featureLevel].every(isCount)
+    ? { version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel }
     : undefined;
 }
 
@@ -350,9 +350,9 @@ export function firstVersionFields({
   heapLength,
   diskLength,
   reserveLength,
-  engineLevel,
+  featureLevel,
 }: FirstVersion): unknown[] {
-  return [version, schemaHash, secret, heapLength, diskLength, reserveLength, engineLevel];
+  return [version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel];
 }
 
 /** @returns undefined for any other message. */

@@ -112,7 +112,7 @@ describe('the envelope', () => {
     version: 3,
     schemaHash: 'o',
     needsActivation: true,
-    engineLevel: 4,
+    featureLevel: 4,
   };
   const command = { type: 1, id: 9, clientId: 2, secret: 3, oldestPendingId: 4, name: 'a' };
   it.each([

@@ -35,9 +35,9 @@ const INTERNAL_NAMES = [
   'nowMsOf',
   // The consensus module needs these too: for gateways (ADR 281), and to show the builds (ADR 286).
   'MEMBER_PRINCIPAL',
-  'ENGINE',
-  'Engine',
-  'requireLevel',
+  'SUPPORTED_LEVELS',
+  'SupportedLevels',
+  'requireFeatureLevel',
   // The level of the disks reaches only typed services (ADR 259).
   'DiskLevel',
   'DISK_OK',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the log that this member has the code of the next version or engine level. Only the leader's `cluster.offer`
+ * Tells the log that this member has the code of the next version or feature level. Only the leader's `cluster.offer`
  * reaches the log, so each member opens a client session for it. The session stays open until both have begun.
  */
 import type { CredentialsSupplier } from '@aeron/client/low-level';
@@ -128,10 +128,10 @@ export class Announcer {
     return workCount;
   }
 
-  #report({ version, engineLevel }: NextVersion, cause: unknown): void {
+  #report({ version, featureLevel }: NextVersion, cause: unknown): void {
     if (!this.#isReported && (++this.#failureCount > QUIET_TIMEOUTS || !isAeronError(cause, 'TIMEOUT'))) {
       this.#isReported = true;
-      const text = `this member can't announce its code, and keeps trying: version=${version} engineLevel=${engineLevel}: ${messageOf(cause)}`;
+      const text = `this member can't announce its code, and keeps trying: version=${version} featureLevel=${featureLevel}: ${messageOf(cause)}`;
       this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
     }
   }

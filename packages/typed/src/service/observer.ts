@@ -46,7 +46,7 @@ export class Observer {
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
   /** As last seen. It is 0 until the first version has begun. */
-  #engineLevel = 0;
+  #featureLevel = 0;
   #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
@@ -205,12 +205,12 @@ export class Observer {
   }
 
   #reportLevel(): void {
-    const { engineLevel } = this.#state.scalars;
-    if (this.#engineLevel !== 0 && engineLevel > this.#engineLevel) {
-      const text = `the engine level has risen, so releases that lack it no longer start: engineLevel=${engineLevel}`;
+    const { featureLevel } = this.#state.scalars;
+    if (this.#featureLevel !== 0 && featureLevel > this.#featureLevel) {
+      const text = `the feature level has risen, so releases that lack it no longer start: featureLevel=${featureLevel}`;
       this.#cluster.context.notice(text);
     }
-    this.#engineLevel = engineLevel;
+    this.#featureLevel = featureLevel;
   }
 
   #checkHeap(): void {
@@ -263,8 +263,8 @@ export class Observer {
     const { scalars, tables } = this.#state;
     const rules = this.#requests.rules;
     yield ['version', scalars.version];
-    yield ['engine_level', scalars.engineLevel];
-    yield ['engine_level_held', Number(scalars.isLevelHeld)];
+    yield ['feature_level', scalars.featureLevel];
+    yield ['feature_level_held', Number(scalars.isFeatureLevelHeld)];
     for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
       let count = 0;
       for (const [index, endS] of BUCKET_ENDS_S.entries()) {

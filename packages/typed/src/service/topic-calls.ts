@@ -52,7 +52,7 @@ export class TopicCalls {
     const execution = applyBuiltIn(this.#dependencies, session, name, command);
     if (name === 'aeron.acceptLoss' && execution.outcome.code === null) {
       this.#listener.onLoss?.();
-    } else if (name === 'aeron.holdLevel' && execution.outcome.code === null) {
+    } else if (name === 'aeron.holdFeatureLevel' && execution.outcome.code === null) {
       this.#listener.onSwitch(false);
     } else if (name === 'aeron.delete' || name === 'aeron.removeCaller') {
       createServiceTopics(this.#dependencies.state.topics, this.#dependencies.executor);

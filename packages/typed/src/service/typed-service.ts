@@ -2,7 +2,7 @@
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
 
 import type { Cluster, ClusteredService } from '@aeron/cluster';
-import { directorySettings, type Engine } from '@aeron/cluster/internal';
+import { directorySettings, type SupportedLevels } from '@aeron/cluster/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { batchCallCount, resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
@@ -39,7 +39,7 @@ export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
   readonly rules: (cluster: Cluster) => Rules;
   /** Only our own tests set these two: the levels of another build, and a look at the state after each entry. */
-  readonly engine?: (cluster: Cluster) => Engine;
+  readonly supportedLevels?: (cluster: Cluster) => SupportedLevels;
   readonly onEntry?: (state: ServiceState, cluster: Cluster) => void;
   /** Only simulations set it. It sees the tables after each command, timer and migration. */
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
@@ -115,7 +115,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     async onStart(given, snapshot) {
       cluster = given;
       rules = options.rules(cluster);
-      state = new ServiceState(cluster.files, options.engine?.(cluster));
+      state = new ServiceState(cluster.files, options.supportedLevels?.(cluster));
       isSnapshotDue = false;
       if (snapshot !== undefined) {
         await state.load(snapshot, ({ version, schemaHash }) =>
@@ -139,7 +139,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       requests.onNewTerm();
       requests.onNewLeader();
       if (state.scalars.version === 0) {
-        offerFirstVersion(cluster, rules, state.engine);
+        offerFirstVersion(cluster, rules, state.supportedLevels);
       }
     },
     onTakeSnapshot() {
@@ -156,7 +156,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   return service;
 }
 
-function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void {
+function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: SupportedLevels): void {
   const { host, files } = cluster.aeron.platform;
   const { config, environment, properties } = cluster.context;
   const { storageReserveLength } = resolveSettings(reserveSetting, { environment, properties });
@@ -168,7 +168,7 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, engine: Engine): void
     heapLength: host.heapLength,
     diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
     reserveLength: storageReserveLength || USUAL_RESERVE_LENGTH,
-    engineLevel: engine.newestLevel,
+    featureLevel: supportedLevels.newestLevel,
   };
   cluster.offerOwn(encode(firstVersionFields(first)));
 }

@@ -5,7 +5,7 @@
  */
 
 import type { ClientSession } from '@aeron/cluster';
-import { requireLevel } from '@aeron/cluster/internal';
+import { requireFeatureLevel } from '@aeron/cluster/internal';
 import {
   type Activate,
   type Announce,
@@ -50,11 +50,11 @@ export class Upgrades {
   /** Each leader of a new cluster proposes a first version. Only the first proposal in the log takes effect. */
   onFirstVersion(first: FirstVersion | undefined): void {
     const { cluster, state } = this.#dependencies;
-    const { engine, scalars, tables } = state;
+    const { supportedLevels, scalars, tables } = state;
     if (first !== undefined && scalars.version === 0) {
       const { version, schemaHash, secret } = first;
-      requireLevel(engine, first.engineLevel);
-      scalars.engineLevel = first.engineLevel;
+      requireFeatureLevel(supportedLevels, first.featureLevel);
+      scalars.featureLevel = first.featureLevel;
       const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
       scalars.memberSecret = secret;
       scalars.heapLength = first.heapLength;
@@ -68,7 +68,7 @@ export class Upgrades {
 
   /** A member tells which version and feature level its code can run next. */
   onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
-    const { memberId, fromVersion, version, needsActivation, engineLevel } = announcement;
+    const { memberId, fromVersion, version, needsActivation, featureLevel } = announcement;
     const { cluster, state } = this.#dependencies;
     const { announcements, scalars } = state;
     const hasVersion = fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
@@ -82,8 +82,8 @@ export class Upgrades {
       // This must not count as a failure of the entry. All answers wait until the members have compared such a
       // failure, so any client could delay them.
       cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
-    } else if (hasVersion || engineLevel > scalars.engineLevel) {
-      const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, engineLevel };
+    } else if (hasVersion || featureLevel > scalars.featureLevel) {
+      const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };
       announcements.set(memberId, { sessionId: session.id, announcement: kept });
       this.#raiseLevel(kept);
       if (hasVersion && !needsActivation && isAgreed(announcement, announcedVersions(state))) {
@@ -115,12 +115,12 @@ export class Upgrades {
   }
 
   #raiseLevel(latest: Announcement): void {
-    const { announcements, engine, scalars } = this.#dependencies.state;
+    const { announcements, supportedLevels, scalars } = this.#dependencies.state;
     const all = Array.from(announcements.values(), ({ announcement }) => announcement);
     const level = agreedLevel(latest, all);
-    if (level > scalars.engineLevel && !scalars.isLevelHeld) {
-      requireLevel(engine, level);
-      scalars.engineLevel = level;
+    if (level > scalars.featureLevel && !scalars.isFeatureLevelHeld) {
+      requireFeatureLevel(supportedLevels, level);
+      scalars.featureLevel = level;
       this.#listener.onSwitch(true);
     }
   }

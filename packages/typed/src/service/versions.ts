@@ -10,13 +10,13 @@ import {
 } from '@aeron/services/internal';
 import type { ServiceState } from '../state/service-state.ts';
 
-/** The version and the engine level that a member announces. Either is 0 if its code has none that is newer. */
+/** The version and the feature level that a member announces. Either is 0 if its code has none that is newer. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;
   readonly schemaHash: string;
   readonly needsActivation: boolean;
-  readonly engineLevel: number;
+  readonly featureLevel: number;
 }
 
 /** A member that was rolled back announces this, which withdraws what it has announced before. */
@@ -25,19 +25,20 @@ export const NO_VERSION: NextVersion = {
   version: 0,
   schemaHash: 'none',
   needsActivation: false,
-  engineLevel: 0,
+  featureLevel: 0,
 };
 
 /** @returns undefined if this code has nothing newer that can begin. */
-export function nextVersion(newest: Rules, { engine, scalars }: ServiceState): NextVersion | undefined {
-  const { version: fromVersion, failedVersion, isLevelHeld } = scalars;
-  const engineLevel = isLevelHeld || engine.newestLevel <= scalars.engineLevel ? 0 : engine.newestLevel;
+export function nextVersion(newest: Rules, { supportedLevels, scalars }: ServiceState): NextVersion | undefined {
+  const { version: fromVersion, failedVersion, isFeatureLevelHeld } = scalars;
+  const featureLevel =
+    isFeatureLevelHeld || supportedLevels.newestLevel <= scalars.featureLevel ? 0 : supportedLevels.newestLevel;
   const next = versionsOf(newest).find(({ version }) => version > fromVersion);
   if (next === undefined || next.version <= failedVersion) {
-    return engineLevel === 0 ? undefined : { ...NO_VERSION, engineLevel };
+    return featureLevel === 0 ? undefined : { ...NO_VERSION, featureLevel };
   }
   const { version, needsActivation } = next;
-  return { fromVersion, version, schemaHash: schemaHashOf(next), needsActivation, engineLevel };
+  return { fromVersion, version, schemaHash: schemaHashOf(next), needsActivation, featureLevel };
 }
 
 /** The announcements that name a version of the service. The others name only a feature level. */
@@ -46,10 +47,10 @@ export function announcedVersions({ announcements }: ServiceState): Announcement
   return all.filter(({ version }) => version !== NO_VERSION.version);
 }
 
-/** The highest engine level that all voters have announced; 0 if one has not, or if they disagree on who votes. */
+/** The highest feature level that all voters have announced; 0 if one has not, or if they disagree on who votes. */
 export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
   const alike = all.filter((other) => other.voterIds.join() === voterIds.join());
-  const levels = voterIds.map((id) => alike.find(({ memberId }) => memberId === id)?.engineLevel ?? 0);
+  const levels = voterIds.map((id) => alike.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
   return levels.length === 0 ? 0 : Math.min(...levels);
 }
 

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
 
-import { DISK_OK, type DiskLevel, ENGINE, type Engine, requireLevel } from '@aeron/cluster/internal';
+import {
+  DISK_OK,
+  type DiskLevel,
+  requireFeatureLevel,
+  SUPPORTED_LEVELS,
+  type SupportedLevels,
+} from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
 import { assert, fail, storedForm } from '@aeron/core/internal';
 import {
@@ -48,8 +54,8 @@ export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state');
 
 const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
-  engineLevel: 'engineLevel',
-  isLevelHeld: 'isLevelHeld',
+  featureLevel: 'featureLevel',
+  isFeatureLevelHeld: 'isFeatureLevelHeld',
   version: 'version',
   schemaHash: 'schemaHash',
   failedVersion: 'failedVersion',
@@ -70,11 +76,11 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
 
 export class ServiceState {
   /** What this member can run. It is not replicated. */
-  readonly engine: Engine;
+  readonly supportedLevels: SupportedLevels;
   readonly scalars = {
     /** 0 until the first version has begun. It comes first in a snapshot, because it says how to read the rest. */
-    engineLevel: 0,
-    isLevelHeld: false,
+    featureLevel: 0,
+    isFeatureLevelHeld: false,
     /** 0 until the first version has begun. */
     version: 0,
     /** The schema hash with which the version has begun. */
@@ -115,8 +121,8 @@ export class ServiceState {
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
 
-  constructor(files: TopicFiles, engine = ENGINE) {
-    this.engine = engine;
+  constructor(files: TopicFiles, supportedLevels = SUPPORTED_LEVELS) {
+    this.supportedLevels = supportedLevels;
     this.topics = new Topics(files, this.keys, this.scalars);
   }
 
@@ -187,8 +193,8 @@ export class ServiceState {
     switch (kind) {
       case 'scalars':
         return (name: string, value) => {
-          if (name === 'engineLevel' && value !== 0) {
-            requireLevel(this.engine, value);
+          if (name === 'featureLevel' && value !== 0) {
+            requireFeatureLevel(this.supportedLevels, value);
           }
           Object.assign(this.scalars, SCALARS.decode({ [name]: value }));
         };

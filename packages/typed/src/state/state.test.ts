@@ -287,7 +287,7 @@ describe('a snapshot', () => {
       version: 2,
       schemaHash: 'o',
       needsActivation: true,
-      engineLevel: 0,
+      featureLevel: 0,
     };
     state.announcements.set(1, { sessionId: 9, announcement });
     state.earlyHellos.set(9, { type: 0, id: 3, protocolVersion: 1, secret: 42 });
@@ -300,11 +300,11 @@ describe('a snapshot', () => {
     expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['e82c7d46cacf507b', 'e82c7d46cacf507b']);
   });
 
-  it('ends the member, without a repair, if it has a later format or engine level', async () => {
+  it('ends the member, without a repair, if it has a later format or feature level', async () => {
     const state = newState();
-    state.scalars.engineLevel = 99;
+    state.scalars.featureLevel = 99;
     const refusal = (text: string) => ({ code: 'TERMINATED', message: expect.stringContaining(text) });
-    await expect(load(state.snapshot())).rejects.toMatchObject(refusal('engineLevel=99'));
+    await expect(load(state.snapshot())).rejects.toMatchObject(refusal('featureLevel=99'));
     await expect(load([Buffer.from('\x01\xaeaeron-typed-99', 'latin1')])).rejects.toMatchObject(
       refusal('format=aeron-typed-99'),
     );

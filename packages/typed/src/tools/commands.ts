@@ -3,7 +3,7 @@
 import { CLUSTER_COMMANDS, type CommandRow, withMark } from '@aeron/cluster/tool';
 import { compare } from './compare.ts';
 import { inspect } from './inspect.ts';
-import { holdLevel, setServiceLimit } from './service-commands.ts';
+import { holdFeatureLevel, setServiceLimit } from './service-commands.ts';
 import type { TypedToolCall } from './tool-call.ts';
 
 export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
@@ -30,17 +30,17 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
     options: ['timeoutNs'],
     run: withMark(setServiceLimit),
   },
-  'hold-level': {
+  'hold-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Keeps the engine level from rising, so that an upgrade of these packages can be rolled back.',
+    doc: 'Keeps the feature level from rising, so that an upgrade of these packages can be rolled back.',
     options: ['timeoutNs'],
-    run: withMark((call) => holdLevel(call, true)),
+    run: withMark((call) => holdFeatureLevel(call, true)),
   },
-  'release-level': {
+  'finalize-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Lets the engine level rise. After that, the members cannot go back to a release that lacks it.',
+    doc: 'Lets the feature level rise. After that, the members cannot go back to a release that lacks it.',
     options: ['timeoutNs'],
-    run: withMark((call) => holdLevel(call, false)),
+    run: withMark((call) => holdFeatureLevel(call, false)),
   },
   ...CLUSTER_COMMANDS,
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `set-limit`, `hold-level` and `release-level`. The tool is a client of the typed service, through the media driver of
- * the member, and so has its key.
+ * `set-limit`, `hold-feature-level` and `finalize-feature-level`. The tool is a client of the typed service, through
+ * the media driver of the member, and so has its key.
  */
 
 import { ClusterClient } from '@aeron/cluster/client';
@@ -30,12 +30,12 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
   });
 }
 
-export function holdLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
-  return withService(call, 'admin.holdLevel', async (calls) => {
-    const level = await calls.command('aeron.holdLevel', undefined, { isHeld }, { signal: call.signal });
+export function holdFeatureLevel(call: ClusterToolCall, isHeld: boolean): Promise<number> {
+  return withService(call, 'admin.holdFeatureLevel', async (calls) => {
+    const level = await calls.command('aeron.holdFeatureLevel', undefined, { isHeld }, { signal: call.signal });
     const text = isHeld
-      ? `the engine level is ${level}, and stays until release-level`
-      : `engine level ${level} is no longer held. If all voters can run a higher one, it rises now, and there is no way back. \`members\` shows it`;
+      ? `the feature level is ${level}, and stays until finalize-feature-level`
+      : `feature level ${level} is no longer held. If all voters can run a higher one, it rises now, and there is no way back. \`members\` shows it`;
     call.print(text, { level, isHeld });
   });
 }

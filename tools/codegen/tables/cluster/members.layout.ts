@@ -5,7 +5,7 @@ import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 
 const SENDER = i32.about('The sender.');
 const BUILD = ascii.about('The release and its commit. It is empty if that is unknown.');
-const NEWEST_LEVEL = i32.about('The highest engine level of that build, or 0.');
+const NEWEST_LEVEL = i32.about('The highest feature level of that build, or 0.');
 const ENDPOINTS = ascii.about('As in aeron.cluster.member.endpoints.');
 
 export const memberConfiguration = message(

@@ -12,7 +12,7 @@ import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/clus
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
-import { ENGINE } from '../../config/engine.ts';
+import { SUPPORTED_LEVELS } from '../../config/feature-levels.ts';
 import { policyDifference } from '../../config/member-policy.ts';
 import { memberLike } from '../../consensus/addresses.ts';
 import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
@@ -302,7 +302,7 @@ export class MemberChanges {
     const { leadershipTermId } = view;
     const isDue = leadershipTermId !== this.#told.leadershipTermId || nowNs >= this.#told.atNs + BUILD_INTERVAL_NS;
     if (isDue && view.role === 'FOLLOWER' && view.electionState === 'CLOSED') {
-      const { build, newestLevel } = ENGINE;
+      const { build, newestLevel } = SUPPORTED_LEVELS;
       this.#told = { leadershipTermId, atNs: nowNs };
       this.#peers.links.send(view.leaderMemberId, {
         type: 'MemberBuild',
@@ -327,7 +327,7 @@ export class MemberChanges {
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
-      const { build, newestLevel } = isSelf ? ENGINE : (this.#builds.get(id) ?? UNKNOWN_BUILD);
+      const { build, newestLevel } = isSelf ? SUPPORTED_LEVELS : (this.#builds.get(id) ?? UNKNOWN_BUILD);
       return {
         id,
         build,

@@ -76,7 +76,7 @@ export class MemberBuildFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
-  /** The highest engine level of that build, or 0. */
+  /** The highest feature level of that build, or 0. */
   get newestLevel(): number {
     return this.buffer.getInt32(this.offset + 4);
   }

@@ -174,7 +174,7 @@ export class MemberResponseStates {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
-  /** The highest engine level of that build, or 0. */
+  /** The highest feature level of that build, or 0. */
   get newestLevel(): number {
     return this.buffer.getInt32(this.offset + 32);
   }

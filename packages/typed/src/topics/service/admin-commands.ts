@@ -12,12 +12,12 @@ import { SharedWork } from './shared-work.ts';
 /** Each topic has files, so one entry of the log deletes only so many. */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
-export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdLevel'}`> =
+export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdFeatureLevel'}`> =
   {
-    'aeron.holdLevel'({ topics: { scalars } }, { isHeld }) {
+    'aeron.holdFeatureLevel'({ topics: { scalars } }, { isHeld }) {
       return () => {
-        scalars.isLevelHeld = isHeld;
-        return scalars.engineLevel;
+        scalars.isFeatureLevelHeld = isHeld;
+        return scalars.featureLevel;
       };
     },
 

@@ -36,8 +36,8 @@ export type TopicFiles = WrittenFiles & ReadFiles;
 
 export interface TopicScalars {
   /** A rule that has changed since the first release asks this. */
-  readonly engineLevel: number;
-  isLevelHeld: boolean;
+  readonly featureLevel: number;
+  isFeatureLevelHeld: boolean;
   readonly memberSecret: string;
   readonly diskLength: number;
   readonly reserveLength: number;

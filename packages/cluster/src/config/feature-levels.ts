@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Feature levels are the versions of our own replicated rules: those of typed services and topics. The log says which
+ * level applies, so members of two builds compute the same results. See ADR 286, which also says how to change a rule.
+ */
+import { AgentTerminationError, COMMIT, VERSION } from '@aeron/core/internal';
+
+/** The feature levels that the build of a member can run. */
+export interface SupportedLevels {
+  /** The release and its commit. */
+  readonly build: string;
+  readonly oldestLevel: number;
+  readonly newestLevel: number;
+}
+
+export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 1 };
+
+/** @throws AgentTerminationError that says what to do, because other rules would change past results. */
+export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
+  const details = `featureLevel=${featureLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
+  if (featureLevel > newestLevel) {
+    const advice = 'Install the newer release again: a level that has begun cannot be rolled back';
+    throw new AgentTerminationError(`this release is too old for the feature level of the data: ${details}. ${advice}`);
+  }
+  if (!(featureLevel >= oldestLevel)) {
+    const advice = 'Upgrade one release at a time, and let the level rise after each';
+    throw new AgentTerminationError(`this release is too new for the feature level of the data: ${details}. ${advice}`);
+  }
+}
