@@ -69,7 +69,7 @@ const projects = {
   system: { ...inRealTime, testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
   /** Whole clusters in processes. */
   cluster: { ...inRealTime, testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
-  /** aeron-view in Chromium, also beside the reference's driver. */
+  /** aeron-view in Chromium, also beside the Java driver. */
   browser: { ...inRealTime, testMatch: ['<rootDir>/tests/browser/**/*.test.ts'] },
   packaging: {
     testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The programs "publisher" and "subscriber" on the reference's C client, for unfragmented messages. See bench/src/calls.ts.
+// The programs "publisher" and "subscriber" on Aeron's C client, for unfragmented messages. See bench/src/calls.ts.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

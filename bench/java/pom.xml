@@ -2,7 +2,7 @@
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.aeron.typescript</groupId>
-  <artifactId>bench-reference</artifactId>
+  <artifactId>bench-java</artifactId>
   <version>1</version>
   <properties>
     <maven.compiler.source>17</maven.compiler.source>

@@ -13,11 +13,11 @@ import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
-import { otherCheckout, ours, referenceContender } from './contenders/contender.ts';
+import { javaContender, otherCheckout, ours } from './contenders/contender.ts';
 import { newDirectory } from './contenders/places.ts';
 import { Program, type Values } from './contenders/program.ts';
+import { prepareJavaPrograms } from './java/maven.ts';
 import { ArchiveProbe } from './programs/archive-probe.ts';
-import { prepareReference } from './reference/maven.ts';
 import { describeTurns, takeTurns } from './side-by-side.ts';
 import { QUICK } from './workloads/scale.ts';
 import { createStage } from './workloads/stage.ts';
@@ -81,10 +81,10 @@ const { values: options, positionals: lengths } = parseArgs({
     'java-driver': { type: 'boolean' },
   },
 });
-const reference = referenceContender(prepareReference());
-const contenders = [reference, otherCheckout(options.before), ours].filter((contender) => contender !== undefined);
+const java = javaContender(prepareJavaPrograms());
+const contenders = [java, otherCheckout(options.before), ours].filter((contender) => contender !== undefined);
 
-const driver = options['java-driver'] ? reference : ours;
+const driver = options['java-driver'] ? java : ours;
 if (driver === undefined) {
   throw new Error('--java-driver needs Java 17 and Maven');
 }

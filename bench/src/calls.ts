@@ -6,13 +6,13 @@
  *     node bench/dist/calls.js [--before CHECKOUT] [--java] [--c PROGRAM] [--rounds N] KIND,READING,LENGTH[,MTU]…
  *
  * KIND and READING: see programs/publishing.ts and programs/subscriber.ts. CHECKOUT is another commit, built; this
- * checkout's programs are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against the reference's C
+ * checkout's programs are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against Aeron's C
  * client.
  */
 import { parseArgs } from 'node:util';
-import { type Contender, otherCheckout, ours, pairs, referenceContender } from './contenders/contender.ts';
+import { type Contender, javaContender, otherCheckout, ours, pairs } from './contenders/contender.ts';
 import { Program } from './contenders/program.ts';
-import { prepareReference } from './reference/maven.ts';
+import { prepareJavaPrograms } from './java/maven.ts';
 import { describeTurns, takeTurns } from './side-by-side.ts';
 import { QUICK } from './workloads/scale.ts';
 import { createStage } from './workloads/stage.ts';
@@ -55,7 +55,7 @@ function chosenClients(): Client[] {
   if (before !== undefined) {
     chosen.unshift({ ...before, rows: /./ });
   }
-  const java = options.java ? referenceContender(prepareReference()) : undefined;
+  const java = options.java ? javaContender(prepareJavaPrograms()) : undefined;
   if (java !== undefined) {
     chosen.unshift({ ...java, rows: /^(offer|exclusive|claim),poll,/ });
   }

@@ -2,14 +2,14 @@
 /** `npm run bench`: see `--help`. bench/README.md explains what is measured and how. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { REFERENCE, referenceContender } from './contenders/contender.ts';
+import { JAVA, javaContender } from './contenders/contender.ts';
 import { writeDocs } from './docs-page.ts';
+import { JAVA_AERON_VERSION, prepareJavaPrograms } from './java/maven.ts';
 import { runMicro } from './micro-runner.ts';
 import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { overload } from './overload.ts';
 import { distance, phases } from './phases.ts';
-import { prepareReference, REFERENCE_VERSION } from './reference/maven.ts';
 import { writeEverydayChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
 import { mergeResults, type Results, readResults, writeResults } from './report/results.ts';
@@ -64,28 +64,31 @@ async function run(options: Options): Promise<number> {
   if (workloads.length === 0) {
     throw new Error(`--only matches no workload: ${options.only.join(',')}`);
   }
-  const reference = referenceFor(options, workloads);
-  const contender = referenceContender(reference);
+  const java = javaProgramsFor(options, workloads);
+  const contender = javaContender(java);
   console.log(describeMachine());
   const info = {
     date: new Date().toISOString(),
     machine: machine(),
     scale: options.scale,
-    reference: 'missing' in reference ? `not measured: ${reference.missing}` : REFERENCE_VERSION,
+    java: 'missing' in java ? `not measured: ${java.missing}` : JAVA_AERON_VERSION,
   };
-  console.log(`Reference: ${REFERENCE} client and driver ${info.reference}, measured turn by turn.`);
+  console.log(`Compared with: ${JAVA} client and driver ${info.java}, measured turn by turn.`);
   const samples = new Samples();
-  await runAll({ workloads, scale: options.scale, reference: contender, withPeers: !options.isOursAlone }, samples);
+  await runAll({ workloads, scale: options.scale, java: contender, withPeers: !options.isOursAlone }, samples);
   console.log(`\n${textTable(rowsOf(workloads, samples), contender !== undefined)}`);
   write(options, { info, samples });
   return samples.hasFailures ? 1 : 0;
 }
 
-function referenceFor({ isOursAlone }: Options, workloads: readonly Workload[]): ReturnType<typeof prepareReference> {
+function javaProgramsFor(
+  { isOursAlone }: Options,
+  workloads: readonly Workload[],
+): ReturnType<typeof prepareJavaPrograms> {
   if (isOursAlone) {
     return { missing: 'it was left out by --ours' };
   }
-  return workloads.every(({ isOursOnly }) => isOursOnly) ? { missing: 'no workload uses it' } : prepareReference();
+  return workloads.every(({ isOursOnly }) => isOursOnly) ? { missing: 'no workload uses it' } : prepareJavaPrograms();
 }
 
 function write({ json, record }: Options, results: Results): void {

@@ -5,16 +5,16 @@ import { FULL, QUICK, type Scale } from './workloads/scale.ts';
 
 export const HELP = `npm run bench -- [options]
   --quick         only the most telling workloads, briefly: within two minutes
-  --headlines     only what docs/performance.md compares with the reference
+  --headlines     only what docs/performance.md compares with Java Aeron
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
-  --tail          latency at fixed rates, with snapshots, beside NATS and the reference; --only takes rows, such as cluster.typed or archive
+  --tail          latency at fixed rates, with snapshots, beside NATS and Java Aeron; --only takes rows, such as cluster.typed or archive
   --phases        a topic server under full load: cold, warm and after a failover; --only takes 256 or KiB
   --distance      the same with a delay between the members, and the socket limits of a stock Linux; it needs root
   --restart       the longest call while a follower or the leader restarts, beside a bare program
   --seconds N     how long each run of --tail lasts (default 36), or each window of --phases and --distance (default 10)
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
-  --ours          leaves the reference and the peers out
+  --ours          leaves Java Aeron and the peers out
   --rounds N      how often each is measured
   --json FILE     also writes everything that was measured
   --record NAME   the same into bench/results/NAME.json, beside what other parts of the run put there; with --node into nodes/NAME.md

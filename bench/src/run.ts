@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures one workload after the other, alternating between this implementation and the reference, so that
+ * Measures one workload after the other, alternating between this implementation and Java Aeron, so that
  * disturbances affect both.
  */
 import { execFileSync } from 'node:child_process';
@@ -16,7 +16,7 @@ import type { Variant, Workload } from './workloads/workload.ts';
 export interface RunPlan {
   readonly workloads: readonly Workload[];
   readonly scale: Scale;
-  readonly reference: Contender | undefined;
+  readonly java: Contender | undefined;
   readonly withPeers: boolean;
 }
 
@@ -32,7 +32,7 @@ export function columnOf(contender: string, variant: string): string {
 }
 
 /** Records a failed workload and continues with the others. */
-export async function runAll({ workloads, scale, reference, withPeers }: RunPlan, samples: Samples): Promise<void> {
+export async function runAll({ workloads, scale, java, withPeers }: RunPlan, samples: Samples): Promise<void> {
   const missing = new Set<PeerName>();
   for (let round = 1; round <= scale.rounds; round++) {
     for (const workload of workloads) {
@@ -52,13 +52,13 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
         }
       };
       for (const { name, properties, ourProgram } of variantsOf(workload)) {
-        const contender = ourProgram === undefined ? ours : reference && withOurProgram(reference, ourProgram);
+        const contender = ourProgram === undefined ? ours : java && withOurProgram(java, ourProgram);
         if (contender !== undefined) {
           await note(columnOf(OURS, name), () => workload.run(createStage(contender, scale, properties)));
         }
       }
-      if (reference !== undefined && !workload.isOursOnly) {
-        await note(reference.name, () => workload.run(createStage(reference, scale, {})));
+      if (java !== undefined && !workload.isOursOnly) {
+        await note(java.name, () => workload.run(createStage(java, scale, {})));
       }
       for (const run of withPeers ? (workload.peers ?? []) : []) {
         const reason = missing.has(run.peer) ? 'known' : missingPeer(run.peer);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run bench -- --tail`: latency at fixed rates, beside NATS and the reference. See ADR 235. */
+/** `npm run bench -- --tail`: latency at fixed rates, beside NATS and Java Aeron. See ADR 235. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ours } from './contenders/contender.ts';
 import { missingPeer } from './contenders/peers.ts';
 import { Program } from './contenders/program.ts';
+import { type JavaPrograms, prepareJavaPrograms } from './java/maven.ts';
 import type { Options } from './options.ts';
 import type { TailFigures } from './programs/tail/tail-figures.ts';
-import { prepareReference, type Reference } from './reference/maven.ts';
 import { writeTailCharts } from './report/chart.ts';
 import { describeMachine } from './report/machine.ts';
 import { TAIL_ROWS, type TailResults, type TailRow, tailTables } from './report/tail-part.ts';
@@ -31,10 +31,8 @@ export async function tail(root: string, options: Options): Promise<number> {
   if (chosen.length === 0) {
     throw new Error(`--only matches no row: only=${only.join()} rows=${TAIL_ROWS.map(({ id }) => id).join()}`);
   }
-  const reference = chosen.some(({ system }) => system === 'java')
-    ? prepareReference()
-    : { missing: 'it is not needed' };
-  const rows = chosen.filter((row) => isPossible(row, reference));
+  const java = chosen.some(({ system }) => system === 'java') ? prepareJavaPrograms() : { missing: 'it is not needed' };
+  const rows = chosen.filter((row) => isPossible(row, java));
   const path = record === undefined ? undefined : join(root, 'bench', 'results', 'tails', `${record}.json`);
   const earlier: TailResults = path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
   const machine = describeMachine();
@@ -44,7 +42,7 @@ export async function tail(root: string, options: Options): Promise<number> {
   for (let round = 1; round <= scale.rounds; round++) {
     for (const row of rows) {
       try {
-        const figures = await measure(row, seconds, reference);
+        const figures = await measure(row, seconds, java);
         measured[row.id] = { machine, seconds, rounds: [...(measured[row.id]?.rounds ?? []), figures] };
         const values = Object.entries(figures.values).map(([name, value]) => `${name}=${Number(value.toPrecision(3))}`);
         console.log(`round=${round} ${row.id} ${values.join(' ')}`);
@@ -67,8 +65,8 @@ export async function tail(root: string, options: Options): Promise<number> {
   return status;
 }
 
-function isPossible({ id, system }: TailRow, reference: Reference): boolean {
-  const ofJava = 'missing' in reference ? reference.missing : undefined;
+function isPossible({ id, system }: TailRow, java: JavaPrograms): boolean {
+  const ofJava = 'missing' in java ? java.missing : undefined;
   const reason = system === 'nats' ? missingPeer('NATS') : system === 'java' ? ofJava : undefined;
   if (reason !== undefined) {
     console.log(`${id} is left out: ${reason}`);
@@ -76,7 +74,7 @@ function isPossible({ id, system }: TailRow, reference: Reference): boolean {
   return reason === undefined;
 }
 
-async function measure(row: TailRow, seconds: number, reference: Reference): Promise<TailFigures> {
+async function measure(row: TailRow, seconds: number, java: JavaPrograms): Promise<TailFigures> {
   const { system, job, rowCount = 0, load } = row;
   const times = {
     warmUpMs: WARM_UP_MS[row.group],
@@ -84,7 +82,7 @@ async function measure(row: TailRow, seconds: number, reference: Reference): Pro
     windowMs: row.group === 'cluster' ? WINDOW_MS : 0,
   };
   const limitMs = times.durationMs + ALLOWANCE_MS;
-  const args = { reference: JSON.stringify(reference), limitMs, ...load, ...times, rowCount, system, job };
+  const args = { java: JSON.stringify(java), limitMs, ...load, ...times, rowCount, system, job };
   const program = new Program({ ...ours.program('tail', args, {}), plannedMs: limitMs });
   return (await program.result()) as unknown as TailFigures;
 }

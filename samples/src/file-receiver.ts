@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Receives files into a directory until it is interrupted. Also start file-sender. The reference's sample always
+ * Receives files into a directory until it is interrupted. Also start file-sender. The Java sample always
  * launches a media driver. This one does so with -Daeron.sample.embeddedMediaDriver=true.
  *
  * @source aeron-samples/FileReceiver

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { MediaDriver } from '@aeron/driver';
 import { LedgerClient } from '../cluster/support/ledger-client.ts';
-import { CLUSTER_VERSION, startReferenceNodes } from '../interop/cluster/support/reference-nodes.ts';
-import { compilePeer } from '../interop/support/reference-jar.ts';
-import { ReferencePeer } from '../interop/support/reference-peer.ts';
+import { CLUSTER_VERSION, startJavaNodes } from '../interop/cluster/support/java-nodes.ts';
+import { compilePeer } from '../interop/support/java-jar.ts';
+import { JavaPeer } from '../interop/support/java-peer.ts';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
@@ -86,9 +86,9 @@ it('shows members, sessions, and an election on the timeline @nightly', async ()
 
 it('shows the member and the archive of a Java node', async () => {
   compilePeer(CLUSTER_VERSION);
-  const peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
+  const peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
   closedAfterwards({ close: () => peer.stop() });
-  await using nodes = await startReferenceNodes(peer);
+  await using nodes = await startJavaNodes(peer);
   await viewer.open(nodes.folder);
   await viewer.press(/^Clusters/);
   await viewer.sees(/Member 0 leader Term \d+ Appended [1-9]\d* Committed [1-9]\d* State active/);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page beside real drivers: ours, and the reference's Java driver. */
+/** The page beside real drivers: ours, and Aeron's Java driver. */
 import { readFileSync } from 'node:fs';
 import { type InteropDriver, startDriver } from '../interop/support/drivers.ts';
+import { compilePeer, missingTools } from '../interop/support/java-jar.ts';
+import { JAVA_AERON_VERSIONS } from '../interop/support/java-versions.ts';
 import { LOSSES } from '../interop/support/losses.ts';
-import { compilePeer, missingTools } from '../interop/support/reference-jar.ts';
-import { REFERENCE_VERSIONS } from '../interop/support/reference-versions.ts';
 import { freePort } from '../support/ports.ts';
 import { runTool } from '../support/tools.ts';
 import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
-const [VERSION = ''] = REFERENCE_VERSIONS;
+const [VERSION = ''] = JAVA_AERON_VERSIONS;
 const MARKUP = '<img src=x onerror=alert(1)>';
 
 let viewer: Viewer;
@@ -30,7 +30,7 @@ beforeAll(async () => {
 afterEach(() => expect(viewer.complaints).toEqual([]));
 afterAll(() => viewer?.close());
 
-describe.each(['aeronmd', 'reference'] as const)('with the driver %s', (kind) => {
+describe.each(['aeronmd', 'java'] as const)('with the driver %s', (kind) => {
   let driver: InteropDriver;
   let traffic: Traffic;
 

@@ -54,7 +54,7 @@ it('runs several services, gives the archive its own thread on request, and ends
 
 it('takes properties files and presets, and names sync level 0 @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
-  await nodes.runProgram(0, {}, ['reference.properties']);
+  await nodes.runProgram(0, {}, ['java.properties']);
   await ask(await nodes.connect(), 'hello');
   const node = nodes.node(0);
   await nodes.stop(0);
@@ -75,7 +75,7 @@ it('deletes old snapshots by default, because its service takes snapshots @night
   }
 });
 
-it('runs each part in a process of its own, and reports the end of a service in the words of the reference', async () => {
+it('runs each part in a process of its own, and reports the end of a service in the words of Java Aeron', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {}, ['--parts', 'driver']);
   const children = [];

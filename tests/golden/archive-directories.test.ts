@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Directories that the reference's archive has written (archive-directories.golden.json, which names its version and is
+ * Directories that the Java archive has written (archive-directories.golden.json, which names its version and is
  * written by java/ArchiveDirectories.java), as our archive reads them, and the same files as it writes them.
  */
 import { readFileSync } from 'node:fs';
@@ -56,7 +56,7 @@ function recording(sessionId: number, startPosition = 0) {
   };
 }
 
-describe('a catalog of the reference', () => {
+describe('a catalog of Java Aeron', () => {
   it('is written byte for byte by the same changes', () => {
     const platform = new SimulatedWorld(1).platform('archive');
     const archiveDirectoryName = '/var/archive';
@@ -79,9 +79,9 @@ describe('a catalog of the reference', () => {
     catalog.add(recording(107));
     catalog.close();
     const own = new AtomicBuffer(platform.files.read(`${archiveDirectoryName}/archive.catalog`));
-    const reference = goldenRow(golden, 'killed/archive.catalog');
-    expect(goldenLines(own)).toEqual(goldenLines(reference));
-    expect(own.capacity).toBe(reference.capacity);
+    const java = goldenRow(golden, 'killed/archive.catalog');
+    expect(goldenLines(own)).toEqual(goldenLines(java));
+    expect(own.capacity).toBe(java.capacity);
   });
 
   it('opens, and stays as it is when nothing changes', () => {
@@ -100,7 +100,7 @@ describe('a catalog of the reference', () => {
   });
 });
 
-it('a directory of a killed archive of the reference is recovered as the reference recorded it', () => {
+it('a directory of a killed Java archive is recovered as Java Aeron recorded it', () => {
   const platform = new SimulatedWorld(1).platform('archive');
   const archiveDirectoryName = restore(platform, 'killed');
   const catalog = openCatalog(platform, archiveDirectoryName);
@@ -110,7 +110,7 @@ it('a directory of a killed archive of the reference is recovered as the referen
   ]);
 });
 
-describe('segment files of the reference', () => {
+describe('segment files of Java Aeron', () => {
   const MESSAGE_LENGTH = 5000;
 
   /** Message n has the byte n + 1 in each 512. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Files that the reference's cluster has written (cluster-files.golden.json, which names its version and is written by
+ * Files that the Java cluster has written (cluster-files.golden.json, which names its version and is written by
  * java/ClusterFiles.java), as ours reads them, and the same files as it writes them.
  */
 import { readFileSync } from 'node:fs';
@@ -42,7 +42,7 @@ describe('recording.log', () => {
   const snapshot = { leadershipTermId: 0, termBaseLogPosition: 0, logPosition: 640, timestamp: NOW_MS + 1 };
   const later = { leadershipTermId: 1, termBaseLogPosition: 960 };
 
-  it('of the reference is understood', () => {
+  it('of Java Aeron is understood', () => {
     const { files } = newPlatform();
     files.write(`${DIRECTORY}/recording.log`, goldenRow(golden, 'recording.log').bytes);
     const entries = new RecordingLog(files.open(`${DIRECTORY}/recording.log`, 'read')).entries.map((entry) => [
@@ -64,7 +64,7 @@ describe('recording.log', () => {
     ]);
   });
 
-  it('is written as the reference does', () => {
+  it('is written as Java Aeron does', () => {
     const platform = newPlatform();
     const log = new RecordingLog(platform.files.open(`${DIRECTORY}/recording.log`, 'create'));
     log.storeTerm({ recordingId: 3, leadershipTermId: 0, termBaseLogPosition: 0, timestamp: NOW_MS });
@@ -83,7 +83,7 @@ describe('recording.log', () => {
     expect(goldenLines(fieldsOnly(written))).toEqual(goldenLines(fieldsOnly(goldenRow(golden, 'recording.log'))));
   });
 
-  /** The reference leaves what it has written before behind the fields of an entry. */
+  /** Java Aeron leaves what it has written before behind the fields of an entry. */
   function fieldsOnly(content: AtomicBuffer): AtomicBuffer {
     for (let offset = 0; offset < content.capacity; offset += ENTRY_LENGTH) {
       const index = offset / ENTRY_LENGTH;
@@ -98,13 +98,13 @@ describe('recording.log', () => {
 describe('node-state.dat', () => {
   const options = { canRepair: false, onError: () => undefined };
 
-  it('of the reference is understood', () => {
+  it('of Java Aeron is understood', () => {
     const platform = newPlatform();
     platform.files.write(`${DIRECTORY}/node-state.dat`, goldenRow(golden, 'node-state.dat').bytes);
     expect(new MemberFiles(platform, DIRECTORY, options).candidateTermId).toBe(5);
   });
 
-  it('is written as the reference does', () => {
+  it('is written as Java Aeron does', () => {
     const platform = newPlatform();
     const state = new MemberFiles(platform, DIRECTORY, options);
     const lines = (name: string): string[] => goldenLines(goldenRow(golden, name));
@@ -125,7 +125,7 @@ describe('cluster-mark.dat', () => {
     signal: undefined,
   } as const;
 
-  it('is written as the reference does', async () => {
+  it('is written as Java Aeron does', async () => {
     const platform = newPlatform();
     const markFile = await claimMarkFile(platform, clusterMarkFileOptions(info));
     writeClusterMarkFile(markFile, 'CONSENSUS_MODULE', {
@@ -150,7 +150,7 @@ describe('cluster-mark.dat', () => {
     );
   });
 
-  it('of the reference can be taken over after a clean end', async () => {
+  it('of Java Aeron can be taken over after a clean end', async () => {
     const platform = newPlatform();
     const content = goldenRow(golden, 'cluster-mark.dat');
     content.putInt64(16, -1);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records of log events from the rings of the reference's drivers, with the lines that its readers print of them
+ * Records of log events from the rings of the Java drivers, with the lines that its readers print of them
  * (event-log.golden.json, which names the versions): of each event at least one, in both forms. Here each event is
  * logged again by our hooks, and must give the same line and the same bytes. Our ring buffer has only the newer form,
  * so the older one is converted.
@@ -27,7 +27,7 @@ interface GoldenRecord {
 }
 
 interface Golden {
-  /** Of the reference: the older form is that of a released agent, the newer one has not been released yet. */
+  /** Of Java Aeron: the older form is that of a released agent, the newer one has not been released yet. */
   readonly versions: { readonly classic: string; readonly modern: string };
   readonly classic: readonly GoldenRecord[];
   readonly modern: readonly GoldenRecord[];
@@ -72,7 +72,7 @@ function inOlderWords(line: string): string {
   return line.replace(' NAK_SENT [', ' SEND_NAK_MESSAGE [').replace(/ revoke=(true|false)$/, '');
 }
 
-/** In the newer form the reference counts two bytes too many for an address that is null. */
+/** In the newer form Java Aeron counts two bytes too many for an address that is null. */
 function excessOf({ name, fields }: LogEvent): string {
   const isExcessive = name === 'NAME_RESOLUTION_RESOLVE' && fields.at(-1)?.value.value === null;
   return isExcessive ? '0000' : '';
@@ -85,13 +85,13 @@ function plain({ kind, value }: LogField['value']): unknown {
 const named = (records: readonly GoldenRecord[]) => records.map((record) => [nameOf(record), record] as const);
 
 it.each([golden.modern, golden.classic].map((records) => [records]))(
-  'the reference has logged all events of its drivers: form %#',
+  'Java Aeron has logged all events of its drivers: form %#',
   (records) => {
     expect(new Set(records.map(nameOf)).size).toBeGreaterThan(40);
   },
 );
 
-describe(`records of log events, of the reference ${golden.versions.modern}`, () => {
+describe(`records of log events, of Java Aeron ${golden.versions.modern}`, () => {
   it.each(named(golden.modern))('are read and written alike: %s', (_, { typeId, record, line }) => {
     const event = decoded(typeId, record);
     expect(new ModernText(false).line(event)).toBe(line);
@@ -99,7 +99,7 @@ describe(`records of log events, of the reference ${golden.versions.modern}`, ()
   });
 });
 
-describe(`events of the reference ${golden.versions.classic}`, () => {
+describe(`events of Java Aeron ${golden.versions.classic}`, () => {
   it.each(named(golden.classic))(
     'give its line after the way through our ring buffer: %s',
     (_, { typeId, record, line }) => {

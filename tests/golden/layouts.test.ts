@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One message of each layout, as the reference encodes it (layouts.golden.json, which names its version and is written
- * by java/LayoutBytes.java), against the bytes that the same values give here; and read back from the reference's
+ * One message of each layout, as Java Aeron encodes it (layouts.golden.json, which names its version and is written
+ * by java/LayoutBytes.java), against the bytes that the same values give here; and read back from Java Aeron's
  * bytes.
  */
 import { readFileSync } from 'node:fs';
@@ -309,7 +309,7 @@ const MESSAGES: readonly (readonly [string, new () => Flyweight, Fields])[] = [
   ],
 ];
 
-function referenceBytes(name: string): AtomicBuffer {
+function javaBytes(name: string): AtomicBuffer {
   return new AtomicBuffer(Uint8Array.from(Buffer.from(golden[name] ?? '', 'hex')));
 }
 
@@ -317,18 +317,18 @@ function hex(buffer: AtomicBuffer, length = buffer.capacity): string {
   return Buffer.from(buffer.subarray(0, length)).toString('hex');
 }
 
-describe('messages of the reference', () => {
+describe('messages of Java Aeron', () => {
   it.each(MESSAGES)('%s: the same values give the same bytes', (name, Message, fields) => {
-    const reference = referenceBytes(name);
-    const message = Object.assign(new Message().wrap(AtomicBuffer.allocate(reference.capacity), 0), fields);
-    expect(hex(message.buffer)).toBe(hex(reference));
-    expect(message.encodedLength).toBe(reference.capacity);
+    const java = javaBytes(name);
+    const message = Object.assign(new Message().wrap(AtomicBuffer.allocate(java.capacity), 0), fields);
+    expect(hex(message.buffer)).toBe(hex(java));
+    expect(message.encodedLength).toBe(java.capacity);
   });
 
   it.each(MESSAGES)('%s: the bytes give the same values', (name, Message, fields) => {
-    const reference = referenceBytes(name);
-    const message = new Message().wrap(reference, 0);
-    expect(message.validate(reference.capacity)).toBeUndefined();
+    const java = javaBytes(name);
+    const message = new Message().wrap(java, 0);
+    expect(message.validate(java.capacity)).toBeUndefined();
     for (const field of Object.keys(fields).filter((key) => key !== 'flags')) {
       expect([field, (message as unknown as Fields)[field]]).toEqual([field, fields[field]]);
     }
@@ -337,27 +337,25 @@ describe('messages of the reference', () => {
   it.each(['DataHeader', 'Nak', 'StatusMessage', 'StatusMessageWithGroupTag', 'ErrorFrame', 'Setup', 'ResponseSetup'])(
     '%s is a valid frame',
     (name) => {
-      const frame = referenceBytes(name);
+      const frame = javaBytes(name);
       expect(isFrameValid(frame, 0, frame.capacity)).toBe(true);
     },
   );
 
   it('keeps the rules of its kind', () => {
-    expect(isNakValid(new NakFlyweight().wrap(referenceBytes('Nak'), 0), 65536)).toBe(true);
-    expect(isStatusMessageValid(new StatusMessageFlyweight().wrap(referenceBytes('StatusMessage'), 0), 262144)).toBe(
-      true,
-    );
-    expect(isSetupValid(new SetupFlyweight().wrap(referenceBytes('Setup'), 0))).toBe(true);
-    expect(isErrorFrameValid(new ErrorFrameFlyweight().wrap(referenceBytes('ErrorFrame'), 0))).toBe(true);
+    expect(isNakValid(new NakFlyweight().wrap(javaBytes('Nak'), 0), 65536)).toBe(true);
+    expect(isStatusMessageValid(new StatusMessageFlyweight().wrap(javaBytes('StatusMessage'), 0), 262144)).toBe(true);
+    expect(isSetupValid(new SetupFlyweight().wrap(javaBytes('Setup'), 0))).toBe(true);
+    expect(isErrorFrameValid(new ErrorFrameFlyweight().wrap(javaBytes('ErrorFrame'), 0))).toBe(true);
   });
 });
 
-describe('a publication error of the reference', () => {
+describe('a publication error of Java Aeron', () => {
   it.each([
     ['OnPublicationError', '192.168.1.2'],
     ['OnPublicationErrorIpv6', '2001:db8::7'],
   ])('%s names its source', (name, address) => {
-    const message = new OnPublicationErrorFlyweight().wrap(referenceBytes(name), 0);
+    const message = new OnPublicationErrorFlyweight().wrap(javaBytes(name), 0);
     expect(publicationErrorFrame(message)).toEqual({
       registrationId: 88,
       destinationRegistrationId: -1,
@@ -376,22 +374,22 @@ describe('a publication error of the reference', () => {
   });
 });
 
-describe('resolution entries of the reference', () => {
+describe('resolution entries of Java Aeron', () => {
   it.each([
     ['ResolutionEntryIpv4', '10.1.2.3', 'driver-a'],
     ['ResolutionEntryIpv6', '2001:db8::1', 'b'],
   ])('%s', (name, addressText, hostName) => {
-    const reference = referenceBytes(name);
+    const java = javaBytes(name);
     const address = parseIpAddress(addressText) ?? KEY;
     const entry = { isSelf: true, udpPort: 54322, ageInMs: 1500, address, hostName };
     const buffer = AtomicBuffer.allocate(64);
-    expect(writeResolutionEntry(buffer, 0, entry)).toBe(reference.capacity);
-    expect(hex(buffer, reference.capacity)).toBe(hex(reference));
-    expect(readResolutionEntry(reference, 0, reference.capacity)).toEqual({ ...entry, length: reference.capacity });
+    expect(writeResolutionEntry(buffer, 0, entry)).toBe(java.capacity);
+    expect(hex(buffer, java.capacity)).toBe(hex(java));
+    expect(readResolutionEntry(java, 0, java.capacity)).toEqual({ ...entry, length: java.capacity });
   });
 });
 
-describe('descriptors of the reference', () => {
+describe('descriptors of Java Aeron', () => {
   it('has the same metadata in the CnC file', () => {
     const metadata = {
       toDriverBufferLength: 1049344,
@@ -408,8 +406,8 @@ describe('descriptors of the reference', () => {
     writeCncMetadata(buffer, metadata);
     signalCncReady(buffer);
     expect(hex(buffer)).toBe(golden['CncMetadata']);
-    expect(readCncMetadata(referenceBytes('CncMetadata'))).toEqual(metadata);
-    expect(cncVersionVolatile(referenceBytes('CncMetadata'))).toBe(0x000200);
+    expect(readCncMetadata(javaBytes('CncMetadata'))).toEqual(metadata);
+    expect(cncVersionVolatile(javaBytes('CncMetadata'))).toBe(0x000200);
   });
 
   it('has the same places in the log metadata', () => {
@@ -427,7 +425,7 @@ describe('descriptors of the reference', () => {
   });
 });
 
-describe('counters of the reference', () => {
+describe('counters of Java Aeron', () => {
   const long = `aeron:udp?endpoint=localhost:40123|alias=${'x'.repeat(400)}`;
   const middling = `aeron:udp?endpoint=localhost:40123|alias=${'y'.repeat(290)}`;
   const { PUBLISHER_LIMIT, SUBSCRIBER_POSITION, SEND_CHANNEL_STATUS, RECEIVE_CHANNEL_STATUS } = DRIVER_COUNTERS;
@@ -462,7 +460,7 @@ describe('counters of the reference', () => {
   });
 });
 
-describe('numbers of the reference', () => {
+describe('numbers of Java Aeron', () => {
   const numbers = (name: string): Record<string, number> =>
     Object.fromEntries(
       (golden[name] ?? '').split(' ').map((row) => [row.replace(/=.*/, ''), Number(row.split('=')[1])]),

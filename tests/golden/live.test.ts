@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares shared memory with the reference, byte for byte: after some operations of its running driver and client, and
+ * Compares shared memory with Java Aeron, byte for byte: after some operations of its running driver and client, and
  * after the same operations here. java/LiveBytes.java writes live.golden.json, which names the version.
  */
 import { readFileSync } from 'node:fs';
@@ -23,9 +23,9 @@ const VALUE_LENGTH = 128;
 const TAILS_LENGTH = 32;
 
 function expectSame(own: AtomicBuffer, name: string): void {
-  const reference = goldenRow(golden, name);
-  expect(own.capacity).toBe(reference.capacity);
-  expect(goldenLines(own)).toEqual(goldenLines(reference));
+  const java = goldenRow(golden, name);
+  expect(own.capacity).toBe(java.capacity);
+  expect(goldenLines(own)).toEqual(goldenLines(java));
 }
 
 describe('the counters of a name resolver', () => {

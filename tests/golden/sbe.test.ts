@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Every SBE message of archive and cluster against bytes that the reference encoded, both ways, and against those of
+ * Every SBE message of archive and cluster against bytes that Java Aeron encoded, both ways, and against those of
  * old releases.
  */
 import { readFileSync } from 'node:fs';
@@ -35,13 +35,13 @@ const MESSAGES: ReadonlyMap<string, SbeMessageRow & { readonly schema: SbeSchema
     Object.values(schema.messages).map((row) => [`${schema.id}/${row.templateId}`, { schema, ...row }] as const),
   ),
 );
-/** Messages that the reference does not have. */
+/** Messages that Java Aeron does not have. */
 const EXTENSIONS = Object.values(extensions).map(({ schema, templateId }) => `${schema.id}/${templateId}`);
 /** Template ids from 1000; see ADR 62. */
 const OWN_CLUSTER_MESSAGE = /^111\/\d{4}$/;
 /** The newest release does not have the last field yet. */
 const LONGER = ['111/42'];
-/** The reference has changed these since 1.32 without a new version or template, so nobody can read the old ones. */
+/** Java Aeron has changed these since 1.32 without a new version or template, so nobody can read the old ones. */
 const CHANGED = ['111/40', '111/50', '111/53', '111/56'];
 /** A field of the schema that has no meaning: the last byte of two blocks in the catalog. */
 const UNUSED_FIELD = 'reserved';
@@ -67,10 +67,10 @@ const ABSENT: Fields = {
 };
 
 function readGolden(file: string): Golden {
-  const { reference, ...rows } = JSON.parse(readFileSync(join(__dirname, file), 'utf8')) as Golden & {
-    reference: string;
+  const { aeronVersion, ...rows } = JSON.parse(readFileSync(join(__dirname, file), 'utf8')) as Golden & {
+    aeronVersion: string;
   };
-  expect(reference).toMatch(/^1\./);
+  expect(aeronVersion).toMatch(/^1\./);
   return rows;
 }
 
@@ -82,7 +82,7 @@ function newMessage(id: string): Message {
   return new row.Flyweight() as Message;
 }
 
-/** Values of the reference as the types that `sample` has, which is the same message as we read it. */
+/** Values of Java Aeron as the types that `sample` has, which is the same message as we read it. */
 function converted(fields: JsonFields, sample: Fields): Fields {
   const used = Object.entries(fields).filter(([name]) => name !== UNUSED_FIELD);
   return Object.fromEntries(used.map(([name, value]) => [name, convertedValue(value, sample[name])]));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares shared memory and files with the reference, byte for byte: after some operations of its classes, and after
+ * Compares shared memory and files with Java Aeron, byte for byte: after some operations of its classes, and after
  * the same operations here. java/SharedMemoryBytes.java writes shared-memory.golden.json, which names the version.
  */
 import { readFileSync } from 'node:fs';
@@ -55,11 +55,11 @@ const CHANNEL = 'aeron:udp?endpoint=localhost:40123|alias=golden';
 const CLIENT = 0x123456789a;
 const RECORD_LENGTH = 512 + 128;
 
-const reference = (name: string): AtomicBuffer => goldenRow(golden, name);
+const java = (name: string): AtomicBuffer => goldenRow(golden, name);
 
 function expectSame(own: AtomicBuffer, name: string): void {
-  expect(own.capacity).toBe(reference(name).capacity);
-  expect(goldenLines(own)).toEqual(goldenLines(reference(name)));
+  expect(own.capacity).toBe(java(name).capacity);
+  expect(goldenLines(own)).toEqual(goldenLines(java(name)));
 }
 
 const ascii = (text: string): AtomicBuffer => new AtomicBuffer(new TextEncoder().encode(text));
@@ -120,8 +120,8 @@ describe('the ring to the driver', () => {
     expectSame(buffer, 'ToDriverRingAfterUnblock');
   });
 
-  it('is read here as the reference left it', () => {
-    const ring = new ManyToOneRingBuffer(reference('ToDriverRing'));
+  it('is read here as Java Aeron left it', () => {
+    const ring = new ManyToOneRingBuffer(java('ToDriverRing'));
     const seen: [number, string][] = [];
     ring.read((typeId, buffer, offset, length) => seen.push([typeId, buffer.getUtf8(offset, length)]), 100);
     ring.read((typeId, buffer, offset, length) => seen.push([typeId, buffer.getUtf8(offset, length)]), 100);
@@ -134,7 +134,7 @@ describe('the ring to the driver', () => {
 });
 
 describe('the broadcast buffer to clients', () => {
-  it('matches the reference after wrap-around', () => {
+  it('matches Java Aeron after wrap-around', () => {
     const buffer = AtomicBuffer.allocate(1024 + 128);
     const transmitter = new BroadcastTransmitter(buffer);
     const message = ascii('to all clients, a message of the reference');
@@ -223,7 +223,7 @@ describe('counters', () => {
 
   it('of the system have the same ids and labels', () => {
     const rows = (golden['system counter labels'] ?? '').trimEnd().split('\n');
-    // What a driver adds at run time is not part of the row; the reference has put its version in already.
+    // What a driver adds at run time is not part of the row; Java Aeron has put its version in already.
     const withoutVersion = rows.map((row) => row.replace(/version=.*$/, ''));
     expect(SYSTEM_COUNTERS.map(({ id, label }) => `${id} ${label}`)).toEqual([
       ...withoutVersion.slice(0, 45),
@@ -234,9 +234,9 @@ describe('counters', () => {
 });
 
 describe('the error log', () => {
-  it('is read here as the reference wrote it', () => {
+  it('is read here as Java Aeron wrote it', () => {
     const errors: unknown[] = [];
-    readErrorLog(reference('ErrorLog'), (...error) => errors.push(error));
+    readErrorLog(java('ErrorLog'), (...error) => errors.push(error));
     expect(errors).toEqual([
       [3, 1790000000001, 1790000000005, 'java.lang.IllegalStateException: the first\n'],
       [2, 1790000000002, 1790000000004, 'java.lang.RuntimeException: the second, é\n'],
@@ -341,8 +341,8 @@ describe('the metadata of a log', () => {
     expectSame(log, 'LogMetadataInUse');
   });
 
-  it('is read here as the reference wrote it', () => {
-    expect(readLogParameters(reference('LogMetadataOfNewLog'))).toEqual(parameters);
+  it('is read here as Java Aeron wrote it', () => {
+    expect(readLogParameters(java('LogMetadataOfNewLog'))).toEqual(parameters);
   });
 });
 
@@ -363,7 +363,7 @@ describe('frames', () => {
       { isSelf: true, udpPort: 8050, ageInMs: 250, address: Uint8Array.of(10, 1, 2, 8), hostName: 'driver-a' },
       { isSelf: false, udpPort: 8050, ageInMs: 250, address: Uint8Array.of(10, 1, 2, 32), hostName: 'b' },
     ];
-    const original = reference('ResolutionFrame');
+    const original = java('ResolutionFrame');
     const frame = AtomicBuffer.allocate(original.capacity);
     let offset = 8;
     for (const entry of entries) {

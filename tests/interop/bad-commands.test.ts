@@ -6,8 +6,8 @@
 import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { NEWEST_VERSION } from './support/java-versions.ts';
 import { type Field, RawClient } from './support/raw-client.ts';
-import { NEWEST_VERSION } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
@@ -36,12 +36,12 @@ interface Refused {
   readonly fields: (present: Present) => readonly Field[];
   /** Truncates the command to this length, which includes client and correlation id. */
   readonly length?: number;
-  /** Error code of both drivers, or of the reference's and ours. Undefined if accepted. */
-  readonly code: number | undefined | readonly [reference: number | undefined, ours: number | undefined];
+  /** Error code of both drivers, or of Java Aeron's and ours. Undefined if accepted. */
+  readonly code: number | undefined | readonly [java: number | undefined, ours: number | undefined];
   /** Part of the error text. */
   readonly words: RegExp;
   /**
-   * Whether the reference's driver has not read the correlation id by then, and answers to 0. Ours always answers to
+   * Whether the Java driver has not read the correlation id by then, and answers to 0. Ours always answers to
    * it.
    */
   readonly isAnonymous?: boolean;
@@ -352,9 +352,9 @@ function lengthOf(fields: readonly Field[]): number {
     .reduce((sum, length) => sum + length, 0);
 }
 
-// Our refusals follow the newest driver, and no client of the reference takes part.
+// Our refusals follow the newest driver, and no Java client takes part.
 describe.each([NEWEST_VERSION])('against io.aeron:aeron-all:%s', (version) => {
-  describe.each<DriverKind>(['reference', 'aeronmd'])('a driver of kind %s', (kind) => {
+  describe.each<DriverKind>(['java', 'aeronmd'])('a driver of kind %s', (kind) => {
     const setting = new Setting(version);
     let client: RawClient;
     let present: Present;
@@ -383,10 +383,10 @@ describe.each([NEWEST_VERSION])('against io.aeron:aeron-all:%s', (version) => {
     const rows = [UNKNOWN_IDS, DESTINATIONS, COUNTERS_AND_IMAGES, MALFORMED].flat();
     it.each(rows)('answers $command: $what', async ({ command, fields, length, code, words, isAnonymous }) => {
       const typeId = typeof command === 'number' ? command : CommandId[command];
-      const expected = Array.isArray(code) ? code[kind === 'reference' ? 0 : 1] : code;
+      const expected = Array.isArray(code) ? code[kind === 'java' ? 0 : 1] : code;
       const answer = await client.ask(typeId, fields(present), length);
       expect(answer).toMatchObject({ code: expected, text: expect.stringMatching(words) });
-      expect(answer.correlationId === 0n).toBe(kind === 'reference' && isAnonymous === true);
+      expect(answer.correlationId === 0n).toBe(kind === 'java' && isAnonymous === true);
     });
 
     it('handles the next command', async () => {

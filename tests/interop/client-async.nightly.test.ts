@@ -9,7 +9,7 @@ import { freePort } from '../support/ports.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import type { AsyncKind } from './support/interop-client.ts';
-import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -23,9 +23,9 @@ const DESTINATIONS_TYPE = 18;
 
 /** Kinds of driver and client. */
 const SIDES: readonly [DriverKind, ClientKind][] = [
-  ['aeronmd', 'reference'],
+  ['aeronmd', 'java'],
   ['aeronmd', 'node-process'],
-  ['reference', 'node-process'],
+  ['java', 'node-process'],
 ];
 
 /** Resource, and the type of a counter that exists with it. */
@@ -36,7 +36,7 @@ const KINDS: readonly [AsyncKind, string, number][] = [
   ['counter', 'counter PORT', COUNTER_TYPE],
 ];
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(SIDES)('on a driver of kind %s, a client of kind %s', (driverKind, clientKind) => {
     const setting = new Setting(version);
     const kinds = KINDS.filter(([kind]) => kind !== 'counter' || isKnown('async-counter', version, clientKind));

@@ -4,7 +4,7 @@
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { isKnown, NEWEST_VERSION, REFERENCE_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION, JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -18,7 +18,7 @@ const ENDPOINT = 'endpoint=127.0.0.1:PORT';
 
 interface Refusal {
   readonly channel: string;
-  /** The code of the reference's driver. */
+  /** The code of the Java driver. */
   readonly code: number;
   /** The code of ours, where it differs. */
   readonly ours?: number;
@@ -234,14 +234,14 @@ const CLASHES: readonly Clash[] = [
 ];
 
 /** Our refusals follow the newest driver. Older ones have other codes, so only their clients are tested. */
-const DRIVERS: readonly DriverKind[] = REFERENCE_VERSION === NEWEST_VERSION ? ['reference', 'aeronmd'] : ['aeronmd'];
-const KINDS = ['node', 'reference'] as const;
+const DRIVERS: readonly DriverKind[] = JAVA_AERON_VERSION === NEWEST_VERSION ? ['java', 'aeronmd'] : ['aeronmd'];
+const KINDS = ['node', 'java'] as const;
 
 async function codeOf(action: Promise<unknown>): Promise<number | undefined> {
   return (await refusalOf(action))?.code;
 }
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(DRIVERS)('on a driver of kind %s', (kind) => {
     const setting = new Setting(version);
     const clients: InteropClient[] = [];
@@ -254,7 +254,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     }, 60 * SECONDS);
     afterAll(() => setting.close(), 60 * SECONDS);
 
-    const expected = ({ code, ours }: Refusal) => (kind === 'reference' ? code : (ours ?? code));
+    const expected = ({ code, ours }: Refusal) => (kind === 'java' ? code : (ours ?? code));
     const both = (add: (client: InteropClient) => Promise<unknown>) =>
       Promise.all(clients.map((client) => codeOf(add(client))));
 
@@ -322,10 +322,10 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       }
     });
 
-    const itWithReject = isKnown('reject', version, 'reference') ? it : it.skip;
+    const itWithReject = isKnown('reject', version, 'java') ? it : it.skip;
     // Our client does not send this. bad-commands.test.ts does.
     itWithReject('refuses the rejection of an image with a reason of 1024 bytes', async () => {
-      const client = clients[KINDS.indexOf('reference')] as InteropClient;
+      const client = clients[KINDS.indexOf('java')] as InteropClient;
       await client.addSubscription('s', 'aeron:ipc', STREAM_ID);
       await client.addPublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
       await client.awaitImages('s', 1);
@@ -337,7 +337,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await client.closeSubscription('s');
     });
 
-    const itWithAsyncCounter = isKnown('async-counter', version, 'reference') ? it : it.skip;
+    const itWithAsyncCounter = isKnown('async-counter', version, 'java') ? it : it.skip;
     itWithAsyncCounter('refuses a static counter with type and id of an existing counter', async () => {
       for (const client of clients) {
         const registrationId = await client.asyncAdd('counter', 'own', 'one that a client owns', COUNTER_TYPE);

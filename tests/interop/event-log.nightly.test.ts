@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by golden/event-log and system/event-log.
 /**
- * Our event log and that of the reference up to 1.52: the text lines for the events of both sides, and what drivers of
+ * Our event log and that of Java Aeron up to 1.52: the text lines for the events of both sides, and what drivers of
  * both implementations log for the same actions. Our records are converted to its form, so that its reader can print
  * them.
  */
@@ -33,10 +33,10 @@ import {
   compileEventRecords,
   type EventRecord,
   type ReadRecord,
-  readByReference,
+  readByJava,
   readRecords,
-  spawnLoggingReference,
-} from './support/reference-agent.ts';
+  spawnLoggingJava,
+} from './support/java-agent.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -51,7 +51,7 @@ const folder = mkdtempSync(join(tmpdir(), 'aeron-interop-events-'));
 
 const nameOf = ({ typeId }: EventRecord): string => catalogue.find(typeId)?.name ?? String(typeId);
 
-/** Events that are newer than the reference's agent. */
+/** Events that are newer than the Java agent. */
 const YOUNGER = [
   'CMD_IN_REMOVE_DESTINATION_BY_ID',
   'CMD_IN_REJECT_IMAGE',
@@ -64,7 +64,7 @@ const YOUNGER = [
 const OF_PROGRAMS = ['TEXT_DATA', 'NAME_RESOLUTION_HOST_NAME'];
 const EXPECTED = Object.keys(driverEvents.rows).filter((name) => ![...YOUNGER, ...OF_PROGRAMS].includes(name));
 
-/** Our text line for a record in the form of the reference. */
+/** Our text line for a record in the form of Java Aeron. */
 function ourLine({ typeId, bytes }: EventRecord): string {
   return text.line(readClassicRecord(typeId, Buffer.from(bytes)));
 }
@@ -171,8 +171,7 @@ async function recordsOf(
   return readRecords(file);
 }
 
-const startReference = (file: string, settings: Readonly<Record<string, string>>) =>
-  spawnLoggingReference(file, settings);
+const startJava = (file: string, settings: Readonly<Record<string, string>>) => spawnLoggingJava(file, settings);
 
 function startOurs(file: string, settings: Readonly<Record<string, string>>): ChildProcess {
   const defines = Object.entries(settings).map(([name, value]) => `-D${name}=${value}`);
@@ -216,26 +215,26 @@ function shapesOf(records: readonly ReadRecord[]): Map<string, Set<string>> {
 }
 
 describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
-  let ofReference: ReadRecord[] = [];
+  let ofJava: ReadRecord[] = [];
   let ofOurs: ReadRecord[] = [];
 
   beforeAll(async () => {
     compileEventRecords();
     const ports = await choosePorts();
-    ofReference = await recordsOf(startReference, ports);
-    ofOurs = readByReference((await recordsOf(startOurs, ports)).map(inItsForm), join(folder, 'ours'));
+    ofJava = await recordsOf(startJava, ports);
+    ofOurs = readByJava((await recordsOf(startOurs, ports)).map(inItsForm), join(folder, 'ours'));
   }, 300 * SECONDS);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('reads all events of a driver of the reference, and prints the same lines', () => {
-    const names = new Set(ofReference.map(nameOf));
+  it('reads all events of a Java driver, and prints the same lines', () => {
+    const names = new Set(ofJava.map(nameOf));
     expect(EXPECTED.filter((name) => !names.has(name))).toEqual([]);
-    for (const record of ofReference) {
+    for (const record of ofJava) {
       expect(inItsWords(ourLine(record))).toBe(record.line);
     }
   });
 
-  it('writes events that the reference reads and prints as the same lines', () => {
+  it('writes events that Java Aeron reads and prints as the same lines', () => {
     const names = new Set(ofOurs.map(nameOf));
     expect(EXPECTED.filter((name) => !names.has(name))).toEqual([]);
     for (const record of ofOurs) {
@@ -243,8 +242,8 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
     }
   });
 
-  it('logs the same for the same actions as a driver of the reference', () => {
-    const [theirs, ours] = [shapesOf(ofReference), shapesOf(ofOurs)];
+  it('logs the same for the same actions as a Java driver', () => {
+    const [theirs, ours] = [shapesOf(ofJava), shapesOf(ofOurs)];
     for (const name of EXPECTED) {
       expect({ name, shapes: [...(ours.get(name) ?? [])].sort() }).toEqual({
         name,
@@ -254,9 +253,9 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
   });
 
   it.each([driverEvents, archiveEvents, clusterEvents])(
-    'writes any value of any event so that the reference can read it: $context',
+    'writes any value of any event so that Java Aeron can read it: $context',
     (table) => {
-      const records = readByReference(sampleRecords(table).map(inItsForm), join(folder, table.context));
+      const records = readByJava(sampleRecords(table).map(inItsForm), join(folder, table.context));
       const others = records.filter((record) => record.line !== inItsWords(ourLine(record)));
       expect([...new Set(others.map(nameOf))].sort()).toEqual(CHANGED[table.context]);
     },

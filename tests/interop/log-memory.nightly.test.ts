@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by system/log-memory.
-/** Our driver gives back the pages of logs that clients of the reference write and read. */
+/** Our driver gives back the pages of logs that Java clients write and read. */
 import { heldByLogs } from '../support/held-memory.ts';
 import { freePort } from '../support/ports.ts';
 import { eventually } from './support/clients.ts';
-import { NEWEST_VERSION } from './support/reference-versions.ts';
+import { NEWEST_VERSION } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const MIB = 1024 * 1024;
@@ -18,8 +18,8 @@ const RUN = { first: 0, count: 4000, minLength: 3000, maxLength: 4000, seed: 5 }
     try {
       const driver = await setting.driver('aeronmd');
       const [publisher, subscriber] = await Promise.all([
-        setting.client('reference', driver),
-        setting.client('reference', driver),
+        setting.client('java', driver),
+        setting.client('java', driver),
       ]);
       const channels = { ipc: 'aeron:ipc?', udp: `aeron:udp?endpoint=127.0.0.1:${await freePort()}|` };
       for (const [name, channel] of Object.entries(channels)) {

@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run test:interop`: compiles the programs that use the reference, then runs the interop tests against them. With
- * `--all-versions`, all tests run against each version of the reference. Other arguments go to jest.
- * AERON_REFERENCE_VERSION chooses another release than the newest.
+ * `npm run test:interop`: compiles the programs that use Java Aeron, then runs the interop tests against them. With
+ * `--all-versions`, all tests run against each version of Java Aeron. Other arguments go to jest.
+ * AERON_JAVA_VERSION chooses another release than the newest.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { guardedRun } from './support/guarded-run.ts';
+import { compilePeer, missingTools } from './support/java-jar.ts';
+import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
 import { NODE_PROCESS_BUNDLE } from './support/node-process-client.ts';
-import { compilePeer, missingTools } from './support/reference-jar.ts';
-import { ALL_VERSIONS_VARIABLE, NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 
 const ALL_VERSIONS_OPTION = '--all-versions';
 
 const missing =
   missingTools() ?? (spawnSync('go', ['version']).status === 0 ? undefined : 'Go 1.21 or later is needed');
 if (missing !== undefined) {
-  console.error(`Interop tests run against the reference implementation. ${missing}.`);
+  console.error(`Interop tests run against Java Aeron. ${missing}.`);
   process.exit(1);
 }
 // Maven runs for seconds, which is too short for the optimising compiler to pay off.
 process.env['MAVEN_OPTS'] ??= '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
-for (const version of new Set([NEWEST_VERSION, ...REFERENCE_VERSIONS])) {
+for (const version of new Set([NEWEST_VERSION, ...JAVA_AERON_VERSIONS])) {
   console.log(`Compiling against io.aeron:aeron-all:${version} …`);
   compilePeer(version);
 }

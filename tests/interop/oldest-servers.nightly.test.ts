@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by interop/older-reference, with a later release.
+// In CI, this feature is tested by interop/older-java, with a later release.
 /** Our client and tools on the driver, archive and consensus module of the oldest release that we support. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

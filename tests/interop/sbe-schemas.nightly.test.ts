@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by golden/sbe and the unit tests of packages/sbe.
-/** Code that @aeron/sbe generates against the code that the reference generates from the same schemas. */
+/** Code that @aeron/sbe generates against the code that Java Aeron generates from the same schemas. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 

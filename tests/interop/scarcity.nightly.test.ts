@@ -6,15 +6,15 @@ import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
 import { MIB, onDisk, whyNoDisk } from '../support/small-disk.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
 import { RawClient } from './support/raw-client.ts';
-import { NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 import { LIMIT_MS } from './support/wait.ts';
 
 const SECONDS = 1000;
 const STREAM_ID = 1001;
-const DRIVERS: readonly DriverKind[] = ['reference', 'aeronmd'];
+const DRIVERS: readonly DriverKind[] = ['java', 'aeronmd'];
 const TEMPORARILY_UNAVAILABLE = 10;
 const STORAGE_SPACE = 12;
 /** The receiver thread is slow, so closing a channel takes long. */
@@ -25,13 +25,13 @@ const SLOW_RECEIVER = {
   'aeron.driver.native.resource.agent.idle.strategy': 'org.agrona.concurrent.YieldingIdleStrategy',
 };
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(DRIVERS)('a driver of kind %s', (kind) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
 
     // Older drivers answer these two commands in another order.
-    const itInOrder = kind === 'reference' && version !== NEWEST_VERSION ? it.skip : it;
+    const itInOrder = kind === 'java' && version !== NEWEST_VERSION ? it.skip : it;
     itInOrder('refuses a subscription while the previous one is being closed', async () => {
       const raw = RawClient.open((await setting.driver(kind, SLOW_RECEIVER)).directory);
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
@@ -57,7 +57,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await onDisk(80 * MIB, async (disk) => {
         try {
           const driver = await setting.driver(kind, {}, join(disk, 'driver'));
-          for (const clientKind of ['node', 'reference'] as const) {
+          for (const clientKind of ['node', 'java'] as const) {
             const client = await setting.client(clientKind, driver);
             for (const channel of ['aeron:ipc', 'aeron:udp?endpoint=127.0.0.1:40123']) {
               const separator = channel.includes('?') ? '|' : '?';

@@ -8,7 +8,7 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import { eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { NEWEST_VERSION, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from './support/java-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -25,38 +25,38 @@ const MODES: readonly [DriverKind, string][] = [
   ['node', 'INVOKER'],
   ['aeronmd', 'DEDICATED'],
   ['aeronmd', 'SHARED_NETWORK'],
-  ['reference', 'DEDICATED'],
-  ['reference', 'SHARED_NETWORK'],
+  ['java', 'DEDICATED'],
+  ['java', 'SHARED_NETWORK'],
 ];
 /** The other files run their drivers in SHARED mode. */
 const FEW_MODES = ['node DEDICATED', 'node INVOKER', 'aeronmd SHARED_NETWORK'];
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(variants(MODES, ([kind, mode]) => FEW_MODES.includes(`${kind} ${mode}`)))(
     'on a driver of kind %s in mode %s',
     (kind, mode) => {
       const setting = new Setting(version);
       let driver: InteropDriver;
       let node: InteropClient;
-      let reference: InteropClient;
+      let java: InteropClient;
 
       beforeAll(async () => {
         driver = await setting.driver(kind, { 'aeron.threading.mode': mode });
         node = await setting.client('node', driver);
-        reference = await setting.client('reference', driver);
+        java = await setting.client('java', driver);
       }, 60 * SECONDS);
       afterAll(() => setting.close(), 60 * SECONDS);
 
       it('is reported by the driver', async () => {
-        for (const client of [node, reference]) {
+        for (const client of [node, java]) {
           expect((await client.counters()).get(CONDUCTOR_CYCLE_COUNTER)?.label).toMatch(new RegExp(`: ${mode}$`));
         }
       });
 
       const channels = async () => [IPC, `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`] as const;
 
-      it.each(['node to reference', 'reference to node'])('transfers messages over IPC and UDP: %s', async (way) => {
-        const [publisher, subscriber] = way.startsWith('node') ? [node, reference] : [reference, node];
+      it.each(['node to java', 'java to node'])('transfers messages over IPC and UDP: %s', async (way) => {
+        const [publisher, subscriber] = way.startsWith('node') ? [node, java] : [java, node];
         for (const channel of await channels()) {
           await subscriber.addSubscription('s', channel, STREAM_ID);
           await publisher.addPublication('p', channel, STREAM_ID);
@@ -70,8 +70,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
 
       it('lets each client read the counters of the other', async () => {
         for (const [owner, viewer] of [
-          [node, reference],
-          [reference, node],
+          [node, java],
+          [java, node],
         ] as const) {
           const label = `made by ${owner.kind}`;
           const id = await owner.addCounter('c', 1001, label);
@@ -88,8 +88,8 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
 
       it('refuses to both', async () => {
         // Older drivers have other codes.
-        const code = kind === 'reference' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
-        for (const client of [node, reference]) {
+        const code = kind === 'java' && version !== NEWEST_VERSION ? expect.any(Number) : 1;
+        for (const client of [node, java]) {
           for (const channel of ['aeron:ipc?session-id=word', 'aeron:udp?endpoint=host.invalid:40123']) {
             expect(await refusalOf(client.addPublication('bad', channel, STREAM_ID))).toMatchObject({ code });
           }

@@ -5,7 +5,7 @@ import { LONG_TIMEOUT_MS, SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/ti
 import { variants } from '../support/variants.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
@@ -17,13 +17,13 @@ const CLIENT_TIMEOUTS_COUNTER = 24;
 
 /** Kinds of driver and client. */
 const SIDES: readonly [DriverKind, ClientKind][] = [
-  ['aeronmd', 'reference'],
+  ['aeronmd', 'java'],
   ['aeronmd', 'node-process'],
-  ['reference', 'node-process'],
+  ['java', 'node-process'],
 ];
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  describe.each(variants(SIDES, (sides) => sides.includes('reference')))(
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+  describe.each(variants(SIDES, (sides) => sides.includes('java')))(
     'a driver of kind %s and a client of kind %s',
     (driverKind, clientKind) => {
       const setting = new Setting(version);

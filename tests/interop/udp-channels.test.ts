@@ -6,7 +6,7 @@ import { freePort } from '../support/ports.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -17,11 +17,11 @@ const SEND_CHANNEL_STATUS_TYPE_ID = 6;
 const IMAGE_REJECTED = 13;
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
     const setting = new Setting(version);
     let publisher: InteropClient;
@@ -241,7 +241,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await subscriber.addSubscription('s', channel, streamId);
       await publisher.awaitConnected('p');
       await subscriber.awaitImages('s', 1);
-      // A client of the reference executes one command at a time, so the messages must fit into the window.
+      // A Java client executes one command at a time, so the messages must fit into the window.
       await publisher.publish('p', run(20, 1024));
       await publisher.consume('own', run(20, 1024));
       await subscriber.consume('s', run(20, 1024));
@@ -285,7 +285,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       await subscriber.closeSubscription('s');
     });
 
-    if (publisherDriver === 'reference') {
+    if (publisherDriver === 'java') {
       it('refuses a term beyond the default limit, and both drivers show that', async () => {
         const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
         const strict = await setting.driver(subscriberDriver, SETTINGS);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by sim/calls/delivery.
-/** `flush` and closing with the reference on the other side, or below our client. */
+/** `flush` and closing with Java Aeron on the other side, or below our client. */
 import { Aeron } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { freePort } from '../support/ports.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { LOSSES } from './support/losses.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const MESSAGE = Buffer.alloc(1000);
@@ -14,7 +14,7 @@ const COUNT = 10;
 
 jest.setTimeout(90_000);
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   const setting = new Setting(version);
   const errors: Error[] = [];
   const clients: Aeron[] = [];
@@ -22,7 +22,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
   let theirs: string;
 
   beforeAll(async () => {
-    const drivers = await Promise.all([setting.driver('aeronmd'), setting.driver('reference', LOSSES)]);
+    const drivers = await Promise.all([setting.driver('aeronmd'), setting.driver('java', LOSSES)]);
     [ours, theirs] = [drivers[0].directory, drivers[1].directory];
   });
   afterAll(async () => {

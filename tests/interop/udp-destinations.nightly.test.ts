@@ -10,7 +10,7 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import { streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { DETAIL_VERSIONS } from './support/reference-versions.ts';
+import { DETAIL_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -23,8 +23,8 @@ const NO_WAY = '10.255.0.1:40123';
 const NAME = 'receiver-to-come';
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 const run = (first: number, count: number) => ({ first, count, minLength: 0, maxLength: 2048, seed: 7 });

@@ -10,7 +10,7 @@ import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { DETAIL_VERSIONS } from './support/reference-versions.ts';
+import { DETAIL_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -27,8 +27,8 @@ const TIMES = {
 const SENDING = { ...TIMES, 'aeron.flow.control.group.tag': String(TAG) };
 const RECEIVING = { ...TIMES, 'aeron.receiver.group.tag': String(TAG) };
 
-const KINDS: readonly DriverKind[] = ['aeronmd', 'reference'];
-type Receiver = 'aeronmd' | 'reference';
+const KINDS: readonly DriverKind[] = ['aeronmd', 'java'];
+type Receiver = 'aeronmd' | 'java';
 
 interface Cast {
   readonly name: string;
@@ -72,7 +72,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
 
-  // Flow control is the work of the sender. `udp/from-reference` has our receivers in groups of the reference.
+  // Flow control is the work of the sender. `udp/from-java` has our receivers in groups of Java senders.
   const senders = variants(KINDS, (kind) => kind === 'aeronmd');
   describe.each(senders)('from a driver of kind %s to receivers of both kinds', (from) => {
     let publisher: InteropClient;
@@ -81,7 +81,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     const receiver = (kind: Receiver): InteropClient => (kind === 'aeronmd' ? ours : theirs);
 
     beforeAll(() => {
-      [publisher, ours, theirs] = [publishers.get(from), receivers.get('aeronmd'), receivers.get('reference')] as [
+      [publisher, ours, theirs] = [publishers.get(from), receivers.get('aeronmd'), receivers.get('java')] as [
         InteropClient,
         InteropClient,
         InteropClient,
@@ -108,7 +108,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         streamId,
       );
       const channels = new Map<Receiver, string>();
-      for (const kind of ['aeronmd', 'reference'] as const) {
+      for (const kind of ['aeronmd', 'java'] as const) {
         const channel = cast.subscription(cast.isManual ? await freePort() : port);
         channels.set(kind, channel);
         await receiver(kind).addSubscription('s', channel, streamId);
@@ -124,7 +124,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     /** @param lazy the receiver that has not read to the end, so it keeps its image. */
     async function closeAll(lazy?: Receiver): Promise<void> {
       await publisher.closePublication('p');
-      for (const kind of ['aeronmd', 'reference'] as const) {
+      for (const kind of ['aeronmd', 'java'] as const) {
         if (kind !== lazy) {
           await receiver(kind).awaitImages('s', 0);
         }
@@ -169,8 +169,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     }
 
     describe.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
+      ['aeronmd', 'java'],
+      ['java', 'aeronmd'],
     ] as const)('where the receiver of kind %s reads and that of kind %s does not', (keen, lazy) => {
       it.each(CASTS)(
         'the fastest receiver sets the limit with fc=max, over $name',
@@ -227,8 +227,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     });
 
     it.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
+      ['aeronmd', 'java'],
+      ['java', 'aeronmd'],
     ] as const)(
       'a group tag of the channel overrides that of the driver: %s has it, %s has another @nightly',
       async (has, other) => {
@@ -250,7 +250,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       'is connected while the group is large enough: fc=%s',
       async (flowControl) => {
         const channels = await open(MULTICAST, flowControl);
-        for (const leaving of ['aeronmd', 'reference'] as const) {
+        for (const leaving of ['aeronmd', 'java'] as const) {
           await awaitReceivers(2);
           await receiver(leaving).closeSubscription('s');
           await eventually('not connected', async () => !(await publisher.describe('p')).isConnected);
@@ -276,15 +276,15 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         patient = [ours, theirs];
         const settings = { ...RECEIVING, ...SHORT_TIMEOUTS.sender };
         ours = await setting.client('node', await setting.driver('aeronmd', settings));
-        theirs = await setting.client('node', await setting.driver('reference', settings));
+        theirs = await setting.client('node', await setting.driver('java', settings));
       }, 60 * SECONDS);
       afterAll(() => {
         [ours, theirs] = patient;
       });
 
       it.each([
-        ['aeronmd', 'reference'],
-        ['reference', 'aeronmd'],
+        ['aeronmd', 'java'],
+        ['java', 'aeronmd'],
       ] as const)('continues to %s after the destination %s was removed @nightly', async (staying, leaving) => {
         const channels = await open(CASTS[2] as Cast, 'max');
         await publisher.removeDestination('p', channels.get(leaving) ?? '');
@@ -325,8 +325,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     });
 
     it.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
+      ['aeronmd', 'java'],
+      ['java', 'aeronmd'],
     ] as const)('lets %s join later than %s, at the position of the publisher @nightly', async (late, early) => {
       for (const cast of CASTS.slice(0, 2)) {
         const port = await freePort();

@@ -4,8 +4,8 @@
 import { networkInterfaces } from 'node:os';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { DETAIL_VERSIONS } from './support/java-versions.ts';
 import { carry, type UdpCell, UNICAST } from './support/main-udp-cells.ts';
-import { DETAIL_VERSIONS } from './support/reference-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
@@ -53,8 +53,8 @@ const CELLS: readonly UdpCell[] = [
 ];
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {

@@ -6,8 +6,8 @@ import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
+import { isKnown, JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { LOSSES } from './support/losses.ts';
-import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
 import { clientOf, Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
@@ -15,17 +15,17 @@ const COUNT = 2000;
 const MAX_LENGTH = 1024;
 
 const CASES: readonly [publisher: DriverKind, subscriber: DriverKind, losing: 'publisher' | 'subscriber'][] = [
-  ['aeronmd', 'reference', 'publisher'],
-  ['aeronmd', 'reference', 'subscriber'],
-  ['reference', 'aeronmd', 'publisher'],
-  ['reference', 'aeronmd', 'subscriber'],
+  ['aeronmd', 'java', 'publisher'],
+  ['aeronmd', 'java', 'subscriber'],
+  ['java', 'aeronmd', 'publisher'],
+  ['java', 'aeronmd', 'subscriber'],
 ];
 
 const NAKS_RECEIVED_TYPE_ID = 19;
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   // `udp-transports` has the cases in which our driver loses the datagrams.
-  const cases = variants(CASES, ([from, to, losing]) => (losing === 'publisher' ? from : to) === 'reference');
+  const cases = variants(CASES, ([from, to, losing]) => (losing === 'publisher' ? from : to) === 'java');
   describe.each(cases)('from a driver of kind %s to one of kind %s, the %s losing', (from, to, losing) => {
     const setting = new Setting(version);
     let publisher: InteropClient;

@@ -8,7 +8,7 @@ import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { systemCounter } from './support/driver-counters.ts';
 import type { DriverKind, InteropDriver } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -21,13 +21,13 @@ const SETTINGS = {
 const RESOLVER_CACHE_TYPE_ID = 16;
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 const run = (seed: number) => ({ first: 0, count: 200, minLength: 0, maxLength: 2048, seed });
 
-const [newest = ''] = REFERENCE_VERSIONS;
+const [newest = ''] = JAVA_AERON_VERSIONS;
 
 // The intervals of the resolver can be set since 1.50.
 describe.each(variants(PAIRS, ([fixed]) => fixed === 'aeronmd'))(

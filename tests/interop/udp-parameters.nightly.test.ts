@@ -10,7 +10,7 @@ import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import { boundAddress, streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { DETAIL_VERSIONS, isKnown, type NewerOperation } from './support/reference-versions.ts';
+import { DETAIL_VERSIONS, isKnown, type NewerOperation } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -26,8 +26,8 @@ const lowestPort = 20_000 + ((process.pid * 2 * PORTS_OF_A_RANGE) % 10_000);
 const MAX_LENGTH = 1500;
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {

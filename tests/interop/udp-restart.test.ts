@@ -5,7 +5,7 @@ import { freePort } from '../support/ports.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -18,13 +18,13 @@ const SETTINGS = {
 const SESSION_ID = 501;
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 const run = (seed: number, first = 0) => ({ first, count: 200, minLength: 0, maxLength: 2048, seed });
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each(PAIRS)('from a driver of kind %s to one of kind %s', (publisherDriver, subscriberDriver) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);

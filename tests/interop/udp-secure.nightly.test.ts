@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 const RUN = { first: 0, count: 500, minLength: 0, maxLength: 4000, seed: 1 };
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   const setting = new Setting(version);
   const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
   afterAll(() => setting.close().finally(() => rmSync(folder, { recursive: true })), 60_000);
@@ -23,7 +23,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       'aeron.security.key.file': join(folder, name),
       'aeron.security.peers.file': join(folder, 'peers.txt'),
     });
-    return setting.client('reference', driver);
+    return setting.client('java', driver);
   }
 
   async function exchange(name: string, from: InteropClient, to: InteropClient, security: string): Promise<void> {
@@ -43,6 +43,6 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     // A driver without keys would refuse `members`.
     await exchange('there', a, b, 'members');
     await exchange('back', b, a, 'members');
-    await exchange('plain', a, await setting.client('node', await setting.driver('reference')), 'off');
+    await exchange('plain', a, await setting.client('node', await setting.driver('java')), 'off');
   }, 240_000);
 });

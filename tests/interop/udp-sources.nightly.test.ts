@@ -10,7 +10,7 @@ import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
-import { DETAIL_VERSIONS } from './support/reference-versions.ts';
+import { DETAIL_VERSIONS } from './support/java-versions.ts';
 import { Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
@@ -22,7 +22,7 @@ const SETTINGS = {
   // 1.46.9 includes response channels.
   'aeron.enable.experimental.features': 'true',
 };
-const KINDS = ['aeronmd', 'reference'] as const;
+const KINDS = ['aeronmd', 'java'] as const;
 type Source = (typeof KINDS)[number];
 const MAX_LENGTH = 1500;
 const COUNT = 300;
@@ -74,13 +74,13 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         await subscriber.addReceiveDestination('s', destination);
       }
       await open('p', 'aeronmd', unicast);
-      await open('p', 'reference', group);
+      await open('p', 'java', group);
       await subscriber.addExclusivePublication('ipc', 'aeron:ipc?term-length=64k', streamId);
       await subscriber.addExclusivePublication('spied', `${spied}|term-length=64k|ssc=true|linger=0s`, streamId);
       await subscriber.awaitImages('s', 4);
       const publications = [
         [source('aeronmd'), 'p'],
-        [source('reference'), 'p'],
+        [source('java'), 'p'],
         [subscriber, 'ipc'],
         [subscriber, 'spied'],
       ] as const;
@@ -95,8 +95,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     });
 
     it.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
+      ['aeronmd', 'java'],
+      ['java', 'aeronmd'],
     ] as const)(
       'creates one image for a session that %s and %s send, and continues when the first ends',
       async (first, second) => {
@@ -124,8 +124,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     );
 
     it.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
+      ['aeronmd', 'java'],
+      ['java', 'aeronmd'],
     ] as const)(
       'keeps the stream of %s while %s sends the same session, and accepts that afterwards',
       async (first, second) => {
@@ -156,7 +156,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       ];
       const server = subscriber;
       await server.addSubscription('requests', requests, streamId);
-      const clients = (['aeronmd', 'reference', 'reference', 'aeronmd'] as const).map((kind, number) => ({
+      const clients = (['aeronmd', 'java', 'java', 'aeronmd'] as const).map((kind, number) => ({
         client: source(kind),
         number,
       }));

@@ -4,7 +4,7 @@
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { freePort } from '../support/ports.ts';
 import { type DriverKind, type InteropDriver, startDriver } from './support/drivers.ts';
-import { DETAIL_VERSIONS } from './support/reference-versions.ts';
+import { DETAIL_VERSIONS } from './support/java-versions.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
@@ -15,8 +15,8 @@ const PAYLOAD_LENGTH = 24;
 const UNTOUCHED = 0x5a5a5a5a5a5a5a5an;
 
 const PAIRS: readonly [DriverKind, DriverKind][] = [
-  ['aeronmd', 'reference'],
-  ['reference', 'aeronmd'],
+  ['aeronmd', 'java'],
+  ['java', 'aeronmd'],
 ];
 
 const nowNs = (): bigint => BigInt(Date.now()) * NS_OF_MS;
@@ -102,8 +102,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       }
     });
 
-    // The reference compares the offset with the end of the datagram.
-    (from === 'reference' ? it.skip : it)('an offset beyond the message leaves it alone', async () => {
+    // Java Aeron compares the offset with the end of the datagram.
+    (from === 'java' ? it.skip : it)('an offset beyond the message leaves it alone', async () => {
       const [publication, subscription] = await connect(
         `|channel-snd-ts-offset=${PAYLOAD_LENGTH - 7}`,
         `|channel-rcv-ts-offset=${PAYLOAD_LENGTH}`,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The records that the reference up to 1.52 has in its ring buffer: two lengths and the time, followed by the values in
- * little-endian order. Our ring buffer has only CBOR. Tests convert, to compare our lines with those that the reference
+ * The records that Java Aeron up to 1.52 has in its ring buffer: two lengths and the time, followed by the values in
+ * little-endian order. Our ring buffer has only CBOR. Tests convert, to compare our lines with those that Java Aeron
  * prints.
  */
 import { fieldOf, type LogEvent, type LogValue } from '@aeron/agent';

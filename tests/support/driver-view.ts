@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the counters of a driver from outside, as the reference's AeronStat does. */
+/** Reads the counters of a driver from outside, as Java Aeron's AeronStat does. */
 import {
   type CncFile,
   cncFilePath,

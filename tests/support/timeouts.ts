@@ -10,7 +10,7 @@ type Properties = Readonly<Record<string, string>>;
 export const LONG_TIMEOUT_MS = 120_000;
 
 /**
- * tools/jest/long-timeouts.ts makes them the defaults of each test file. Processes of the reference get them as
+ * tools/jest/long-timeouts.ts makes them the defaults of each test file. Java processes get them as
  * properties.
  */
 export const LONG_TIMEOUTS: Properties = {

@@ -123,7 +123,7 @@ describe('a publication is refused for', () => {
   ])('%s than that of the publication that it would share', async (_what, parameters, words) => {
     const channel = `aeron:ipc?${parameters}`;
     const error = await refusal(() => aeron.addPublication(channel, STREAM));
-    expect(error.errorCode).toBe('GENERIC_ERROR'); // as the reference answers
+    expect(error.errorCode).toBe('GENERIC_ERROR'); // as Java Aeron answers
     expect(error.message).toMatch(words);
     expect(error.message).toContain(channel);
   });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by the unit test of driver/reports/loss-report, and interop/tools for loss-stat.
 /**
- * A full loss report. Losses of an image whose entry does not fit are never reported, as in the reference. The image
+ * A full loss report. Losses of an image whose entry does not fit are never reported, as in Java Aeron. The image
  * itself is not affected, and shorter entries are still added.
  */
 import type { StreamLoss } from '@aeron/codecs/internal';

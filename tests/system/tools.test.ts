@@ -112,7 +112,7 @@ describe('a tool', () => {
     expect(await run(tool, ...args)).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
-  it("accepts the reference's options for help, and prints its version @nightly", async () => {
+  it("accepts Java Aeron's options for help, and prints its version @nightly", async () => {
     const [help, ...others] = await Promise.all(['--help', '-h', '-help', '-?'].map((o) => output('driver-tool', o)));
     expect(others).toEqual([help, help, help]);
     expect(await output('driver-tool', '-v')).toMatch(/^driver-tool <\d+\.\d+\.\d+> git \w+\n$/);

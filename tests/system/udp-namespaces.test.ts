@@ -119,7 +119,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
         (await runTool('error-stat', near.directory)).stdout.includes(`failed to send datagram to ${NO_WAY}:40123`),
       'the line in the error log',
     );
-    // Until then flow control waits for it, as in the reference.
+    // Until then flow control waits for it, as in Java Aeron.
     await near.client.call('removeDestination', unreachable);
     await flow.carry([publication], [subscription]);
     expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);

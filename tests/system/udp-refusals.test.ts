@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sockets that can't be opened, unknown hosts and interfaces, and buffers that are too small. The client must get the
- * error code of the reference, the error log must have an entry, and all others must go on.
+ * error code of Aeron, the error log must have an entry, and all others must go on.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { Aeron, RegistrationError } from '@aeron/client';

@@ -55,7 +55,7 @@ export interface MessageLayout {
   /** UPPER_SNAKE start of each constant. */
   readonly prefix: string;
   readonly doc: string;
-  /** The class or struct of the reference with the same layout. */
+  /** The class or struct of Java Aeron with the same layout. */
   readonly source: string;
   /** `offsets`: emits only constants, because the fields need ordered or atomic accesses. */
   readonly kind: 'message' | 'offsets';

@@ -36,7 +36,7 @@ import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Counters
 
-${GENERATED} Type ids, labels and keys are those of the reference driver.
+${GENERATED} Type ids, labels and keys are those of the Java and C drivers.
 
 Counters show what a driver does. They are 64-bit numbers in \`cnc.dat\`. Each has a type id, a label for people, and a key of at most 112
 bytes for programs. [\`aeron-stat\`](../guides/tools.md#aeron-stat) shows them live. Programs read them with \`aeron.countersReader\`.

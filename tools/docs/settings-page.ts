@@ -28,7 +28,7 @@ Most programs run with the defaults. The basic settings are those that a team sh
 const RULES = `## Which source wins
 
 In code, an option overrides the environment, and the environment overrides \`properties\`. For a program such as \`aeronmd\`, a properties file
-overrides \`-D\`, and \`-D\` overrides the environment. Names are those of the reference. \`@null\` or an empty value unsets a setting: then the
+overrides \`-D\`, and \`-D\` overrides the environment. The names are Aeron's. \`@null\` or an empty value unsets a setting: then the
 default holds, whatever a lower source says.
 
 Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher plans
@@ -47,7 +47,7 @@ A size without a unit is bytes. A duration without a unit depends on its place, 
 
 | place | \`5\` means |
 | --- | --- |
-| an option in code whose name ends in \`Ns\`, a property, an environment variable, a channel URI | 5 ns, as in the reference |
+| an option in code whose name ends in \`Ns\`, a property, an environment variable, a channel URI | 5 ns, as in Java Aeron |
 | any other option in code, \`aeron.driver.timeout\`, an option of a program that \`--help\` shows with \`<ms>\` | 5 ms |
 | an option of a program that \`--help\` shows with \`<duration>\` | nothing: it is refused |
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The contenders: this implementation and the reference, each with a driver and programs that have the same arguments.
+ * The contenders: this implementation and Java Aeron, each with a driver and programs that have the same arguments.
  */
 
 import { cpSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Reference } from '../reference/maven.ts';
+import type { JavaPrograms } from '../java/maven.ts';
 import type { Command } from './program.ts';
 
 export type ProgramName =
@@ -46,7 +46,7 @@ export type ProgramArguments = Readonly<Record<string, string | number>>;
 export type DriverProperties = Readonly<Record<string, string | number>>;
 
 export const OURS = 'TypeScript';
-export const REFERENCE = 'Java';
+export const JAVA = 'Java';
 
 export interface Contender {
   readonly name: string;
@@ -83,14 +83,14 @@ export const ours: Contender = {
   }),
 };
 
-/** @returns undefined if the reference is not available. */
-export function referenceContender(reference: Reference): Contender | undefined {
-  if ('missing' in reference) {
+/** @returns undefined if Java Aeron is not available. */
+export function javaContender(java: JavaPrograms): Contender | undefined {
+  if ('missing' in java) {
     return undefined;
   }
-  const { options, main } = reference;
+  const { options, main } = java;
   return {
-    name: REFERENCE,
+    name: JAVA,
     driver: (directory, properties) => ({
       command: 'java',
       args: [...options, ...defines({ ...THREADS, ...properties }), main, 'driver', `directory=${directory}`],
@@ -109,9 +109,9 @@ export function referenceContender(reference: Reference): Contender | undefined 
 /** The only default that differs: our driver is SHARED unless configured otherwise. */
 const THREADS: DriverProperties = { 'aeron.threading.mode': 'SHARED' };
 
-/** The reference, with one program replaced by ours. */
-export function withOurProgram(reference: Contender, ourProgram: ProgramName): Contender {
-  return { ...reference, program: (name, ...rest) => (name === ourProgram ? ours : reference).program(name, ...rest) };
+/** Java Aeron, with one program replaced by ours. */
+export function withOurProgram(java: Contender, ourProgram: ProgramName): Contender {
+  return { ...java, program: (name, ...rest) => (name === ourProgram ? ours : java).program(name, ...rest) };
 }
 
 /**

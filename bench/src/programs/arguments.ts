@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Arguments of a program: name=value. The reference's programs have the same. */
+/** Arguments of a program: name=value. The Java programs have the same. */
 import { Aeron, type AeronOptions } from '@aeron/client';
 
 export const FRAGMENT_LIMIT = 10;

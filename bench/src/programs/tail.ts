@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One run of `npm run bench -- --tail`: an everyday job at a fixed rate, with snapshots if it has a cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Contender, referenceContender } from '../contenders/contender.ts';
+import { type Contender, javaContender } from '../contenders/contender.ts';
 import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
 import { floorJob } from './everyday/floor.ts';
@@ -55,7 +55,7 @@ async function measure(): Promise<void> {
 }
 
 function java(): Contender {
-  return referenceContender(JSON.parse(text('reference'))) as Contender;
+  return javaContender(JSON.parse(text('java'))) as Contender;
 }
 
 async function startJob(): Promise<Call> {

@@ -64,7 +64,7 @@ export function writeTopicsAndTailChart(root: string, topics: Samples, tail: Tai
   });
 }
 
-/** The headlines, as ratios to the reference. @returns the path of the picture. */
+/** The headlines, as ratios to Java Aeron. @returns the path of the picture. */
 export function writeHeadlinesChart(root: string, rows: readonly Row[]): Promise<string> {
   const bars = rows.flatMap(({ name, ratio }) => (ratio === undefined ? [] : [{ job: name, ratio }]));
   return writeBars(join(root, 'docs', 'images', 'headlines.svg'), bars, {

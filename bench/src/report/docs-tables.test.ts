@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { OURS, REFERENCE } from '../contenders/contender.ts';
+import { JAVA, OURS } from '../contenders/contender.ts';
 import { EVERYDAY_JOBS } from '../workloads/everyday.ts';
 import { FULL } from '../workloads/scale.ts';
 import { allRowsPart, everydayPart, headlinesPart, type NamedResults, targetsPart } from './docs-tables.ts';
@@ -13,15 +13,15 @@ function run(date: string, ids: readonly string[], columns: Readonly<Record<stri
   ]);
   return {
     name: date,
-    info: { date, machine: machine(), scale: FULL, reference: '1.51.0' },
+    info: { date, machine: machine(), scale: FULL, java: '1.51.0' },
     samples: Samples.from({ values: Object.fromEntries(values), failures: {} }),
   };
 }
 
 const [SHORT, LONG] = ['ipc.rate.offer.32.1x1.poll', 'ipc.rate.offer.1344.1x1.poll'];
 const RUNS = [
-  run('2026-01-01', [SHORT, LONG, 'ipc.rate.claim.32.1x1.poll'], { [OURS]: 5, [REFERENCE]: 10 }),
-  run('2026-02-02', [SHORT], { [OURS]: 20, [REFERENCE]: 10 }),
+  run('2026-01-01', [SHORT, LONG, 'ipc.rate.claim.32.1x1.poll'], { [OURS]: 5, [JAVA]: 10 }),
+  run('2026-02-02', [SHORT], { [OURS]: 20, [JAVA]: 10 }),
 ];
 
 describe('the tables of the docs', () => {
@@ -33,7 +33,7 @@ describe('the tables of the docs', () => {
   });
 
   it('take the headlines from the transport that a driver chooses by itself', () => {
-    const columns = { [`${OURS} dgram`]: 1, [`${OURS} offload`]: 30, [REFERENCE]: 10 };
+    const columns = { [`${OURS} dgram`]: 1, [`${OURS} offload`]: 30, [JAVA]: 10 };
     const rows = headlinesPart([run('2026-01-01', ['udp.rate.32.1408'], columns)]).match(/^\| UDP.*?\| 10.0/gm);
     expect(rows).toEqual(process.platform === 'linux' ? ['| UDP rate, 32 bytes | k msg/s | 30.0 | 10.0'] : null);
   });

@@ -31,13 +31,13 @@ export function headlineRows(runs: readonly NamedResults[]): CurrentRow[] {
   );
 }
 
-/** The comparison with the reference. */
+/** The comparison with Java Aeron. */
 export function headlinesPart(runs: readonly NamedResults[]): string {
   const rows = headlineRows(runs);
   const table = markdownTable(
     ['workload', 'unit', 'this implementation', 'Java', 'times as good', 'measured'],
     rows.map((row) => [
-      ...[row.name, row.metric.unit, summaryText(row.ours), summaryText(row.reference), ratioText(row.ratio)],
+      ...[row.name, row.metric.unit, summaryText(row.ours), summaryText(row.java), ratioText(row.ratio)],
       dayOf(row.run),
     ]),
   );
@@ -67,7 +67,7 @@ function sections(rows: readonly CurrentRow[], { hasTarget }: { readonly hasTarg
 
 function runSection(run: NamedResults, members: readonly CurrentRow[], hasTarget: boolean): string[] {
   const rows = members.filter((row) => row.run === run);
-  const columns = { hasReference: rows.some(({ reference }) => reference !== undefined), hasTarget };
+  const columns = { hasJava: rows.some(({ java }) => java !== undefined), hasTarget };
   const lines = [columnsOf(columns), ...rows.map((row) => cellsOf(row, columns))];
   const isUsed = (_: string, column: number): boolean =>
     lines.slice(1).some((line) => !/^–?$/.test(line[column] ?? ''));
@@ -93,11 +93,11 @@ function dayOf({ info }: NamedResults): string {
   return info.date.slice(0, 'YYYY-MM-DD'.length);
 }
 
-function runText({ name, info: { machine, reference, scale } }: NamedResults): string {
+function runText({ name, info: { machine, java, scale } }: NamedResults): string {
   const rounds = scale.rounds === 1 ? 'one round' : `${scale.rounds} rounds`;
-  const usedReference = reference.startsWith('not measured') ? '' : `reference ${reference}; `;
+  const javaText = java.startsWith('not measured') ? '' : `Java Aeron ${java}; `;
   return (
-    `Run ${name}: ${describeHardware(machine)}, Node ${machine.node}; ${usedReference}${rounds}, ` +
+    `Run ${name}: ${describeHardware(machine)}, Node ${machine.node}; ${javaText}${rounds}, ` +
     `${scale.warmUpMs} ms of warm-up and windows of ${scale.windowMs} ms.`
   );
 }

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OURS, REFERENCE } from '../contenders/contender.ts';
+import { JAVA, OURS } from '../contenders/contender.ts';
 import { columnOf } from '../run.ts';
 import { QUICK } from '../workloads/scale.ts';
 import type { Metric, Workload } from '../workloads/workload.ts';
@@ -53,7 +53,7 @@ describe('a row', () => {
     [RATE, 30, 20, 1.5],
     [TIME, 30, 20, 20 / 30],
   ])('says how many times as good this implementation is, whichever way is better', (metric, ours, theirs, ratio) => {
-    const samples = samplesOf({ [OURS]: { [metric.id]: [ours] }, [REFERENCE]: { [metric.id]: [theirs] } });
+    const samples = samplesOf({ [OURS]: { [metric.id]: [ours] }, [JAVA]: { [metric.id]: [theirs] } });
     expect(rowsOf([workload(metric)], samples)[0]?.ratio).toBe(ratio);
   });
 
@@ -66,7 +66,7 @@ describe('a row', () => {
   ])('of %p against %p and a peer of %p has a target that is met: %p', (ours, theirs, peer, isMet) => {
     const samples = samplesOf({
       [OURS]: { rate: [ours] },
-      ...(theirs === undefined ? {} : { [REFERENCE]: { rate: [theirs] } }),
+      ...(theirs === undefined ? {} : { [JAVA]: { rate: [theirs] } }),
       ...(peer === undefined ? {} : { 'zeromq.js': { rate: [peer] } }),
     });
     expect(rowsOf([workload(RATE)], samples)[0]?.isMet).toBe(isMet);
@@ -76,7 +76,7 @@ describe('a row', () => {
     const samples = samplesOf({
       [columnOf(OURS, 'fast')]: { time: [500] },
       [columnOf(OURS, 'slow')]: { time: [500] },
-      [REFERENCE]: { time: [300] },
+      [JAVA]: { time: [300] },
     });
     const rows = rowsOf([workload(TIME, ['fast', 'slow'])], samples);
     expect(rows.map(({ name, isMet }) => [name, isMet])).toEqual([
@@ -107,14 +107,14 @@ describe('a file of results', () => {
     const folder = mkdtempSync(join(tmpdir(), 'bench-results-'));
     try {
       const path = join(folder, 'run.json');
-      const info = { date: '2026-01-01', machine: machine(), scale: QUICK, reference: '1.51.0' };
+      const info = { date: '2026-01-01', machine: machine(), scale: QUICK, java: '1.51.0' };
       const broken = samplesOf({ [OURS]: { rate: [1] } });
       broken.fail(OURS, ['time'], 'it broke');
       mergeResults(path, { info, samples: broken });
-      mergeResults(path, { info, samples: samplesOf({ [OURS]: { time: [5] }, [REFERENCE]: { rate: [2] } }) });
+      mergeResults(path, { info, samples: samplesOf({ [OURS]: { time: [5] }, [JAVA]: { rate: [2] } }) });
       const { samples } = readResults(path);
       expect(samples.toJSON()).toEqual({
-        values: { [OURS]: { rate: [1], time: [5] }, [REFERENCE]: { rate: [2] } },
+        values: { [OURS]: { rate: [1], time: [5] }, [JAVA]: { rate: [2] } },
         failures: { [OURS]: {} },
       });
       expect(samples.hasFailures).toBe(false);

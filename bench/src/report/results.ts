@@ -10,8 +10,8 @@ export interface RunInfo {
   readonly date: string;
   readonly machine: Machine;
   readonly scale: Scale;
-  /** Version of the reference, or the reason why it was not measured. */
-  readonly reference: string;
+  /** Version of Java Aeron, or the reason why it was not measured. */
+  readonly java: string;
 }
 
 interface ResultsFile extends RunInfo {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of the table: workloads, variants and metrics with their measurements. */
-import { OURS, REFERENCE } from '../contenders/contender.ts';
+import { JAVA, OURS } from '../contenders/contender.ts';
 import { PEERS, type PeerName } from '../contenders/peers.ts';
 import { columnOf, variantsOf } from '../run.ts';
 import type { Metric, Target, Workload } from '../workloads/workload.ts';
@@ -14,7 +14,7 @@ export interface Row {
   readonly variant: string;
   readonly metric: Metric;
   readonly ours: Summary | undefined;
-  readonly reference: Summary | undefined;
+  readonly java: Summary | undefined;
   readonly peers: Readonly<Record<PeerName, Summary | undefined>>;
   /** Above 1 if this implementation is better, for any direction of the metric. */
   readonly ratio: number | undefined;
@@ -32,18 +32,18 @@ export function rowsOf(workloads: readonly Workload[], samples: Samples): Row[] 
         workload.metrics.map((metric) => rowOf(samples, workload, metric, name)),
       ),
     )
-    .filter((row) => row.ours !== undefined || row.reference !== undefined || row.failures.length > 0);
+    .filter((row) => row.ours !== undefined || row.java !== undefined || row.failures.length > 0);
 }
 
 function rowOf(samples: Samples, workload: Workload, metric: Metric, variant: string): Row {
   const { group, metrics } = workload;
   const column = columnOf(OURS, variant);
   const ours = samples.summary(column, metric.id);
-  const reference = samples.summary(REFERENCE, metric.id);
+  const java = samples.summary(JAVA, metric.id);
   const peers = Object.fromEntries(PEERS.map((peer) => [peer, samples.summary(peer, metric.id)]));
   const target = metric.targets?.[variant];
   const isFirst = metric === metrics[0];
-  const failures = [column, REFERENCE, ...PEERS].flatMap((one) => {
+  const failures = [column, JAVA, ...PEERS].flatMap((one) => {
     const reason = samples.failure(one, metric.id);
     return reason === undefined || !isFirst ? [] : [`${one}: ${reason}`];
   });
@@ -52,13 +52,13 @@ function rowOf(samples: Samples, workload: Workload, metric: Metric, variant: st
     variant,
     metric,
     ours,
-    reference,
+    java,
     target,
     failures,
     fullName: fullName(workload, metric, variant),
     name: variant === '' || metric.name.startsWith(' ') ? metric.name : `${metric.name} [${variant}]`,
     peers: peers as Row['peers'],
-    ratio: ratioOf(ours, reference, metric.isMoreBetter),
+    ratio: ratioOf(ours, java, metric.isMoreBetter),
   };
   return { ...row, isMet: target === undefined ? undefined : isMet(row, target) };
 }

@@ -3,7 +3,7 @@
  * Formats cells and tables: the median, with minimum and maximum in brackets. Text for terminals, Markdown for the
  * docs.
  */
-import { OURS, REFERENCE } from '../contenders/contender.ts';
+import { JAVA, OURS } from '../contenders/contender.ts';
 import { PEERS } from '../contenders/peers.ts';
 import type { Target } from '../workloads/workload.ts';
 import type { Row } from './rows.ts';
@@ -14,26 +14,26 @@ const TEXT_COLUMNS = 2;
 
 /** The optional columns of a table. */
 interface Columns {
-  readonly hasReference: boolean;
+  readonly hasJava: boolean;
   readonly hasTarget: boolean;
 }
 
-export function columnsOf({ hasReference, hasTarget }: Columns): readonly string[] {
-  const reference = hasReference ? [REFERENCE, 'times as good'] : [];
-  return ['workload', 'unit', OURS, ...reference, ...(hasTarget ? ['target'] : []), ...PEERS];
+export function columnsOf({ hasJava, hasTarget }: Columns): readonly string[] {
+  const java = hasJava ? [JAVA, 'times as good'] : [];
+  return ['workload', 'unit', OURS, ...java, ...(hasTarget ? ['target'] : []), ...PEERS];
 }
 
-export function cellsOf(row: Row, { hasReference, hasTarget }: Columns): readonly string[] {
-  const reference = hasReference ? [summaryText(row.reference), ratioText(row.ratio)] : [];
+export function cellsOf(row: Row, { hasJava, hasTarget }: Columns): readonly string[] {
+  const java = hasJava ? [summaryText(row.java), ratioText(row.ratio)] : [];
   return [
-    ...[row.name, row.metric.unit, summaryText(row.ours), ...reference, ...(hasTarget ? [targetText(row)] : [])],
+    ...[row.name, row.metric.unit, summaryText(row.ours), ...java, ...(hasTarget ? [targetText(row)] : [])],
     ...PEERS.map((peer) => summaryText(row.peers[peer])),
   ];
 }
 
 /** One table for a terminal, with a heading for each group of rows. */
-export function textTable(rows: readonly Row[], hasReference: boolean): string {
-  const columns = { hasReference, hasTarget: true };
+export function textTable(rows: readonly Row[], hasJava: boolean): string {
+  const columns = { hasJava, hasTarget: true };
   const head = columnsOf(columns);
   const lines: (readonly string[] | string)[] = [head];
   let group = '';

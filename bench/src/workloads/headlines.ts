@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The few metrics that docs/performance.md compares with the reference. `--headlines` measures only these. */
+/** The few metrics that docs/performance.md compares with Java Aeron. `--headlines` measures only these. */
 import { WORKLOADS } from './all.ts';
 import type { Workload } from './workload.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The presets in the driver's package, measured one after the other in one run: rates and round trips,
- * also relative to the defaults. The reference has the same settings.
+ * also relative to the defaults. Java Aeron has the same settings.
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -73,7 +73,7 @@ function gain(id: string): Metric {
   return { id: `${id}.gain`, name: '  times as good as the defaults', unit: 'x', isMoreBetter: true };
 }
 
-/** Only for this implementation, because presets are not made for the reference. */
+/** Only for this implementation, because presets are not made for Java Aeron. */
 function gainOf({ contender }: Stage, id: string, value: number): Values {
   return contender.name === OURS && Number.isFinite(value) && !id.includes('.default') ? { [`${id}.gain`]: value } : {};
 }

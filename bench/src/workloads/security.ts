@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * UDP with transport security. The driver talks to itself, so it encrypts and decrypts each datagram. The reference
+ * UDP with transport security. The driver talks to itself, so it encrypts and decrypts each datagram. Java Aeron
  * runs without encryption.
  */
 import { randomBytes } from 'node:crypto';
@@ -11,7 +11,7 @@ import { type DriverProperties, OURS } from '../contenders/contender.ts';
 import { udpRate, udpRoundTrips } from './udp-runs.ts';
 import { namedValue, type Workload } from './workload.ts';
 
-const GROUP = 'UDP with transport security; the reference has none';
+const GROUP = 'UDP with transport security; Java Aeron has none';
 const NS_PER_US = 1_000;
 
 export const security: readonly Workload[] = [

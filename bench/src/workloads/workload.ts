@@ -7,7 +7,7 @@ import type { Scale } from './scale.ts';
 
 /** Target for this implementation. */
 export interface Target {
-  /** Minimum ratio to the reference. */
+  /** Minimum ratio to Java Aeron. */
   readonly ratio?: number;
   /** Maximum value, for metrics where less is better. */
   readonly atMost?: number;
@@ -29,13 +29,13 @@ export interface Metric {
 
 /**
  * A way to run this implementation, such as a driver setting. Each variant has its own row, compared with the same
- * reference.
+ * run of Java Aeron.
  */
 export interface Variant {
   readonly name: string;
   readonly properties: DriverProperties;
   /**
-   * Only this program is ours. The driver and the other programs are the reference's, so they don't affect the ratio.
+   * Only this program is ours. The driver and the other programs are Java Aeron's, so they don't affect the ratio.
    */
   readonly ourProgram?: ProgramName;
 }

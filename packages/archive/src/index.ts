@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Aeron Archive for Node: it records streams and replays them. The classes in the style of the reference are in
+ * Aeron Archive for Node: it records streams and replays them. The classes in the style of Java Aeron are in
  * `./low-level`.
  *
  * A program that is only a client loads less if it imports `./client`.

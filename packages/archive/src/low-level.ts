@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layer below `ArchiveClient`, with the classes of the reference. It is for code that is ported from Java, and for
+ * The layer below `ArchiveClient`, with Java Aeron's classes. It is for code that is ported from Java, and for
  * programs with their own duty cycle. Applications begin with `ArchiveClient` in the main entry.
  *
  * @packageDocumentation

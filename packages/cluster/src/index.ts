@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them equal. The client in the
- * style of the reference is in `./low-level`.
+ * style of Java Aeron is in `./low-level`.
  *
  * A program that is only a client loads less if it imports `./client`.
  *

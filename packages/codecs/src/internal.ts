@@ -68,6 +68,6 @@ export * from './status/limits.ts';
 export * from './status/local-socket-address.ts';
 export * from './status/peer-quotas.ts';
 export * from './status/system-counters.ts';
+export { channelsWithAeronUnits } from './uri/aeron-units.ts';
 export * from './uri/channel-uri-builder.ts';
 export * from './uri/parameter-kinds.ts';
-export { channelsWithReferenceUnits } from './uri/reference-units.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Offsets against the C headers of the reference: field names, types and packing are typed from there, and offsets
+ * Offsets against Aeron's C headers: field names, types and packing are typed from there, and offsets
  * follow from them by the rules of C, so that no offset was copied from the layout tables.
  */
 import * as core from '@aeron/core/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages between file-sender and file-receiver, little endian, compatible with the samples of the reference.
+ * The messages between file-sender and file-receiver, little endian, compatible with the samples of Java Aeron.
  *
  *     0        4      8                16             24            28
  *     ┌─────────┬──────┬────────────────┬──────────────┬─────────────┬──────

@@ -3,7 +3,7 @@
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from '@aeron/core/program';
 import { type SampleSettings, sampleSettings } from './sample-settings.ts';
 
-/** The letters are the same as in the reference's samples. */
+/** The letters are the same as in the Java samples. */
 const OPTIONS = {
   channel: '-c, --channel <uri>',
   streamId: '-s, --stream-id <id>',

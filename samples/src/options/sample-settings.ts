@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The settings of the samples, with the names and defaults of the reference. Each row can be set by a property
+ * The settings of the samples, with the names and defaults of Java Aeron. Each row can be set by a property
  * (`-Daeron.sample.messages=1000`), by an environment variable (`AERON_SAMPLE_MESSAGES`), and most also by an option.
  *
  * @source aeron-samples/SampleConfiguration

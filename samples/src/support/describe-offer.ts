@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Describes the result of an offer with the texts of the reference's samples. */
+/** Describes the result of an offer with the texts of the Java samples. */
 import { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/client';
 
 const FAILURES: Readonly<Record<number, string>> = {

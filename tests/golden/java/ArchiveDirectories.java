@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints directories that the reference's archive has written, for archive-directories.test.ts:
+ * Prints directories that the Java archive has written, for archive-directories.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED \
  *     --add-opens java.base/java.util.zip=ALL-UNNAMED \
  *     -cp aeron-all-1.51.0.jar ArchiveDirectories.java > archive-directories.golden.json
@@ -46,7 +46,7 @@ public class ArchiveDirectories
 
     public static void main(final String[] args) throws Exception
     {
-        row("reference", AeronVersion.VERSION);
+        row("aeronVersion", AeronVersion.VERSION);
         record("closed", false);
         record("checksums", true);
         System.out.println("{\n" + String.join(",\n", ROWS) + "\n}");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints files that the reference's cluster has written, for cluster-files.test.ts:
+ * Prints files that the Java cluster has written, for cluster-files.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED \
  *     -cp aeron-all-1.51.0.jar ClusterFiles.java > cluster-files.golden.json
  * A row is "<length> <offset>:<hex> ...": the stretches that are not zero.
@@ -26,7 +26,7 @@ public class ClusterFiles
     public static void main(final String[] args) throws Exception
     {
         final File directory = Files.createTempDirectory("cluster-golden").toFile();
-        ROWS.add("  \"reference\": \"" + AeronVersion.VERSION + "\"");
+        ROWS.add("  \"aeronVersion\": \"" + AeronVersion.VERSION + "\"");
         writeRecordingLog(directory);
         writeNodeState(directory);
         writeMarkFile(directory);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints one message of each layout as the reference encodes it, for layouts.test.ts:
+ * Prints one message of each layout as Java Aeron encodes it, for layouts.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -cp aeron-all-1.51.0.jar LayoutBytes.java > layouts.golden.json
  */
 
@@ -31,7 +31,7 @@ public class LayoutBytes
 
     public static void main(final String[] args) throws Exception
     {
-        ROWS.add("  \"reference\": \"" + AeronVersion.VERSION + "\"");
+        ROWS.add("  \"aeronVersion\": \"" + AeronVersion.VERSION + "\"");
         numbers("message type ids", ControlProtocolEvents.class, "");
         numbers("frame types", HeaderFlyweight.class, "HDR_TYPE_");
         errorCodes();

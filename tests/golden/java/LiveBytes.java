@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints what a running driver of the reference and its client leave in memory, for live.test.ts:
+ * Prints what a running Java driver and its client leave in memory, for live.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED \
  *     -cp aeron-all-1.51.0.jar LiveBytes.java > live.golden.json
  * A row is "<length> <offset>:<hex> ...": the stretches that are not zero.
@@ -35,7 +35,7 @@ public class LiveBytes
 
     public static void main(final String[] args) throws Exception
     {
-        ROWS.add("  \"reference\": \"" + AeronVersion.VERSION + "\"");
+        ROWS.add("  \"aeronVersion\": \"" + AeronVersion.VERSION + "\"");
         resolverCounters();
         terms();
         System.out.println("{\n" + String.join(",\n", ROWS) + "\n}");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints each SBE message of archive and cluster as the reference encodes it, with its fields, for sbe.test.ts:
+ * Prints each SBE message of archive and cluster as Java Aeron encodes it, with its fields, for sbe.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -cp aeron-all-1.51.0.jar SbeBytes.java > sbe.golden.json
  * The files of older releases, sbe-1.40.0.golden.json and sbe-1.32.0.golden.json, are made the same way from their jars.
  *
@@ -29,7 +29,7 @@ public class SbeBytes
     public static void main(final String[] args) throws Exception
     {
         final List<String> rows = new ArrayList<>();
-        rows.add("  \"reference\": \"" + io.aeron.Aeron.class.getPackage().getImplementationVersion() + "\"");
+        rows.add("  \"aeronVersion\": \"" + io.aeron.Aeron.class.getPackage().getImplementationVersion() + "\"");
         for (final String schema : SCHEMAS)
         {
             final var stream = io.aeron.Aeron.class.getClassLoader().getResourceAsStream(schema);

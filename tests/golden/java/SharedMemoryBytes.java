@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /*
- * Prints what the reference leaves in memory that it shares, for shared-memory.test.ts:
+ * Prints what Java Aeron leaves in memory that it shares, for shared-memory.test.ts:
  *   java --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -cp aeron-all-1.51.0.jar SharedMemoryBytes.java \
  *     > shared-memory.golden.json
  * A row is "<length> <offset>:<hex> ...": the stretches that are not zero.
@@ -32,7 +32,7 @@ public class SharedMemoryBytes
 
     public static void main(final String[] args) throws Exception
     {
-        ROWS.add("  \"reference\": \"" + AeronVersion.VERSION + "\"");
+        ROWS.add("  \"aeronVersion\": \"" + AeronVersion.VERSION + "\"");
         cnc();
         ring();
         broadcast();

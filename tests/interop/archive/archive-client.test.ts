@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Our client for the event loop, with the reference's archive. */
+/** Our client for the event loop, with the Java archive. */
 
 import { on, once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { CHANNEL } from './support/recorded-stream.ts';
 const SECONDS = 1000;
 const STREAM_ID = 1001;
 
-describe('an ArchiveClient of an archive of the reference', () => {
+describe('an ArchiveClient of a Java archive', () => {
   const setting = new ArchiveSetting();
   afterEach(() => setting.close(), 60 * SECONDS);
 
@@ -27,7 +27,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
   };
 
   it.each(['IPC', 'UDP'])('records and replays over %s, and goes on with a recording', async (medium) => {
-    const { aeronDirectory, controlChannel } = await setting.archive('reference');
+    const { aeronDirectory, controlChannel } = await setting.archive('java');
     await using archive = await ArchiveClient.connect({
       aeronDirectoryName: aeronDirectory,
       controlRequestChannel: medium === 'IPC' ? undefined : controlChannel,
@@ -91,7 +91,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
   });
 
   it('says that the stream to record has no publisher, and records nothing then', async () => {
-    const { aeronDirectory } = await setting.archive('reference');
+    const { aeronDirectory } = await setting.archive('java');
     await using archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
     await expect(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 1500 })).rejects.toMatchObject({
       code: 'TIMEOUT',
@@ -101,7 +101,7 @@ describe('an ArchiveClient of an archive of the reference', () => {
   });
 
   it('connects again when the archive is back @nightly', async () => {
-    const before = await setting.archive('reference');
+    const before = await setting.archive('java');
     const { aeronDirectory, archiveDirectory } = before;
     const archive = await ArchiveClient.connect({ aeronDirectoryName: aeronDirectory });
     const { publication, recording } = await archive.addRecordedPublication(CHANNEL, STREAM_ID);
@@ -111,14 +111,14 @@ describe('an ArchiveClient of an archive of the reference', () => {
     await disconnected;
     expect(archive.isConnected).toBe(false);
     const connected = once(archive, 'connected');
-    await setting.archive('reference', { archiveDirectory, aeronDirectory });
+    await setting.archive('java', { archiveDirectory, aeronDirectory });
     await connected;
     expect(await messagesOf(archive, recording.recordingId)).toEqual(['kept']);
     await archive.close();
   });
 });
 
-it('a client of the reference ignores the storage events of our archive', async () => {
+it('a Java client ignores the storage events of our archive', async () => {
   const setting = new ArchiveSetting();
   try {
     const settings = {
@@ -126,7 +126,7 @@ it('a client of the reference ignores the storage events of our archive', async 
       'aeron.archive.session.liveness.check.interval': '5ms',
     };
     const archive = await setting.archive('node', { settings });
-    const user = await setting.user('reference', localAddress(archive));
+    const user = await setting.user('java', localAddress(archive));
     await using ours = await ArchiveClient.connect({ aeronDirectoryName: archive.aeronDirectory });
     await until(() => ours.storageSpace?.isLow, 'the archive has sent the event to all sessions');
     expect(await user.archive.listRecordings(0, 10)).toEqual([]);

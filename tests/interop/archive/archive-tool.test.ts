@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** archive-tool and the reference's ArchiveTool on the same directory: what they print and what they change. */
+/** archive-tool and the Java ArchiveTool on the same directory: what they print and what they change. */
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { oldCatalog } from '../../../packages/archive/src/testing/old-catalog.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
-import {
-  type ArchiveTool,
-  nodeTool,
-  referenceTool,
-  referenceToolAlone,
-  type ToolResult,
-} from './support/archive-tools.ts';
+import { type ArchiveTool, javaTool, javaToolAlone, nodeTool, type ToolResult } from './support/archive-tools.ts';
 import { localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
 import { recordStream, SEGMENT_OF_MESSAGES } from './support/recorded-stream.ts';
@@ -23,7 +17,7 @@ const SHORT_ID = 1;
 const CUT_ID = 2;
 const MARK_FILE_VERSION_OFFSET = 8;
 /** Our programs have one table of exit statuses instead (ADR 250). */
-const REFERENCE_FAILURE = 255;
+const JAVA_FAILURE = 255;
 const CRC32 = 'org.agrona.checksum.Crc32';
 const CRC32C = 'org.agrona.checksum.Crc32c';
 
@@ -43,7 +37,7 @@ const PRINTING: Readonly<Record<ArchiveKind, readonly string[]>> = {
     'verify -a',
     `verify ${LONG_ID}`,
   ],
-  reference: ['describe-all', 'dump', 'pid', 'verify -a'],
+  java: ['describe-all', 'dump', 'pid', 'verify -a'],
 };
 
 interface Outcome extends ToolResult {
@@ -51,7 +45,7 @@ interface Outcome extends ToolResult {
   readonly files: Readonly<Record<string, string>>;
 }
 
-describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archive of kind %s', (archiveKind) => {
+describe.each<ArchiveKind>(['node', 'java'])('on the directory of an archive of kind %s', (archiveKind) => {
   const setting = new ArchiveSetting();
   const copies: string[] = [];
   let intact: string;
@@ -96,20 +90,20 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
 
   it.each(PRINTING[archiveKind])('prints the same and changes the same: %s', async (command) => {
     const own = await outcomeOf(nodeTool, intact, [command]);
-    expect(own).toEqual(await outcomeOf(referenceTool, intact, [command]));
+    expect(own).toEqual(await outcomeOf(javaTool, intact, [command]));
   });
 
   it('finds the same damage', async () => {
     const own = await outcomeOf(nodeTool, cut, ['verify']);
     expect(own.lines.join()).toContain(`(recordingId=${CUT_ID}, file=<directory>/${CUT_ID}-0.rec) ERR`);
-    const theirs = await outcomeOf(referenceToolAlone, cut, ['verify']);
-    expect([own, theirs.status]).toEqual([{ ...theirs, status: 1 }, REFERENCE_FAILURE]);
+    const theirs = await outcomeOf(javaToolAlone, cut, ['verify']);
+    expect([own, theirs.status]).toEqual([{ ...theirs, status: 1 }, JAVA_FAILURE]);
   });
 
   it('refuses the same: an unknown command @nightly', async () => {
     const own = await outcomeOf(nodeTool, intact, ['no-such-command']);
-    const theirs = await outcomeOf(referenceToolAlone, intact, ['no-such-command']);
-    expect([own.status, theirs.status, own.files]).toEqual([2, REFERENCE_FAILURE, theirs.files]);
+    const theirs = await outcomeOf(javaToolAlone, intact, ['no-such-command']);
+    expect([own.status, theirs.status, own.files]).toEqual([2, JAVA_FAILURE, theirs.files]);
   });
 
   it.each([
@@ -121,7 +115,7 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
     [[`checksum ${CRC32C} ${LONG_ID} -a`]],
   ])('leaves the same files: %j @nightly', async (commands) => {
     const own = await outcomeOf(nodeTool, intact, commands);
-    const theirs = await outcomeOf(referenceTool, intact, commands);
+    const theirs = await outcomeOf(javaTool, intact, commands);
     expect([own.status, own.files]).toEqual([theirs.status, theirs.files]);
   });
 
@@ -135,13 +129,13 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
     writeFileSync(markFile, mark);
     const own = await outcomeOf(nodeTool, old, ['migrate']);
     expect(own.lines).toContain('Migration step to 196608(Major 3 Minor 0 Patch 0)');
-    const theirs = await outcomeOf(referenceToolAlone, old, ['migrate']);
+    const theirs = await outcomeOf(javaToolAlone, old, ['migrate']);
     expect([own.status, own.files]).toEqual([theirs.status, theirs.files]);
   });
 
   it.each([
-    ['node', 'reference', nodeTool, referenceTool],
-    ['reference', 'node', referenceTool, nodeTool],
+    ['node', 'java', nodeTool, javaTool],
+    ['java', 'node', javaTool, nodeTool],
   ] as const)('writes checksums with the tool of kind %s that the one of kind %s verifies', async (...sides) => {
     const [, , writer, reader] = sides;
     const directory = copyOf(intact);
@@ -162,7 +156,7 @@ function withoutVariables(line: string): string {
     .replace('INFO: Mark file', 'INFO: mark file');
 }
 
-/** Ours leaves a catalog as long as it was, for further recordings; the reference's `compact` makes it shorter. */
+/** Ours leaves a catalog as long as it was, for further recordings; Java Aeron's `compact` makes it shorter. */
 function contentOf(directory: string): Record<string, string> {
   const names = readdirSync(directory).filter((name) => /\.(catalog|rec)$/.test(name));
   return Object.fromEntries(

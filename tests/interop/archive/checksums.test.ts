@@ -4,10 +4,10 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
-import { type ArchiveTool, nodeTool, referenceTool } from './support/archive-tools.ts';
+import { type ArchiveTool, javaTool, nodeTool } from './support/archive-tools.ts';
 import { localAddress } from './support/archive-users.ts';
 import type { ArchiveKind } from './support/archives.ts';
 import { FRAME_LENGTH, recordStream, SEGMENT_OF_MESSAGES } from './support/recorded-stream.ts';
@@ -18,10 +18,10 @@ const REPLAY_CHANNEL = 'aeron:ipc';
 const REPLAY_STREAM_ID = 2000;
 
 const WAYS: readonly [from: ArchiveKind, to: ArchiveKind, tool: ArchiveTool, name: string][] = [
-  ['reference', 'node', nodeTool, 'org.agrona.checksum.Crc32'],
-  ['node', 'reference', referenceTool, 'org.agrona.checksum.Crc32'],
-  ['reference', 'node', nodeTool, 'org.agrona.checksum.Crc32c'],
-  ['node', 'reference', referenceTool, 'org.agrona.checksum.Crc32c'],
+  ['java', 'node', nodeTool, 'org.agrona.checksum.Crc32'],
+  ['node', 'java', javaTool, 'org.agrona.checksum.Crc32'],
+  ['java', 'node', nodeTool, 'org.agrona.checksum.Crc32c'],
+  ['node', 'java', javaTool, 'org.agrona.checksum.Crc32c'],
 ];
 
 const setting = new ArchiveSetting();
@@ -54,7 +54,7 @@ it.each(WAYS)('recorded by an archive of kind %s, verified by one of kind %s', a
   await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
   // An older archive only logs the damage, and names its offset in the bytes that it has read.
-  const isTold = isKnown('checksum-error', REFERENCE_VERSION, to);
+  const isTold = isKnown('checksum-error', JAVA_AERON_VERSION, to);
   const words = `CRC checksum mismatch at ${isTold ? `position=${damaged}` : `offset=${damaged}`}`;
   const errors = async () => (isTold ? archive.laterErrors() : (await nodeTool(archiveDirectory, 'errors')).lines);
   await eventually(words, async () => (await errors()).some((text) => text.includes(words)));

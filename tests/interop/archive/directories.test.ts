@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../support/ports.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -36,13 +36,13 @@ interface Way {
 }
 
 /**
- * The reference waits for 10 s after the last sign of life of an archive. So the one that it must wait for ends first.
+ * Java Aeron waits for 10 s after the last sign of life of an archive. So the one that it must wait for ends first.
  */
 const WAYS: readonly Way[] = [
-  { from: 'node', to: 'reference', end: 'kill' },
-  { from: 'node', to: 'reference', end: 'close' },
-  { from: 'reference', to: 'node', end: 'kill' },
-  { from: 'reference', to: 'node', end: 'close' },
+  { from: 'node', to: 'java', end: 'kill' },
+  { from: 'node', to: 'java', end: 'close' },
+  { from: 'java', to: 'node', end: 'kill' },
+  { from: 'java', to: 'node', end: 'close' },
 ];
 
 interface Recorded {
@@ -55,7 +55,7 @@ interface Recorded {
 }
 
 const setting = new ArchiveSetting();
-const drivers = new Setting(REFERENCE_VERSIONS[0] as string);
+const drivers = new Setting(JAVA_AERON_VERSIONS[0] as string);
 const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const recorded = new Map<Way, Recorded>();
 
@@ -71,7 +71,7 @@ afterAll(async () => {
 
 it.each([...WAYS].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
   const { archiveDirectory, stopped, purgedId, unfinished } = recorded.get(way) as Recorded;
-  const { client, archive } = await setting.user('reference', localAddress(await takeOver(way.to, archiveDirectory)));
+  const { client, archive } = await setting.user('java', localAddress(await takeOver(way.to, archiveDirectory)));
   const replay = async (recordingId: number, run: typeof RUN): Promise<void> => {
     await archive.replay('replay', recordingId, 'aeron:ipc', REPLAY_STREAM_ID);
     await client.consume('replay', run);
@@ -89,10 +89,10 @@ it.each([...WAYS].reverse())('an archive of kind $to goes on after the $end of o
   await replay(recordingId, UNFINISHED_RUN);
 });
 
-it('protected recordings are read, truncated, extended and purged by the reference, and then by us', async () => {
+it('protected recordings are read, truncated, extended and purged by Java Aeron, and then by us', async () => {
   const first = await setting.archive('node', { settings: { 'aeron.archive.protect.recordings': 'true' } });
   const { archiveDirectory } = first;
-  let user = await setting.user('reference', localAddress(first));
+  let user = await setting.user('java', localAddress(first));
   const part = (start: number, count: number) => ({ ...RUN, first: start, count });
   const replay = async (recordingId: number, count: number): Promise<void> => {
     await user.archive.replay('replay', recordingId, 'aeron:ipc', REPLAY_STREAM_ID);
@@ -105,8 +105,8 @@ it('protected recordings are read, truncated, extended and purged by the referen
   }
   await first.close();
 
-  const second = await takeOver('reference', archiveDirectory);
-  user = await setting.user('reference', localAddress(second));
+  const second = await takeOver('java', archiveDirectory);
+  user = await setting.user('java', localAddress(second));
   await replay(cut, SEGMENT_OF_MESSAGES.count);
   await user.archive.truncateRecording(extended, 10 * FRAME_LENGTH);
   await user.archive.truncateRecording(cut, 10 * FRAME_LENGTH);
@@ -119,7 +119,7 @@ it('protected recordings are read, truncated, extended and purged by the referen
   await extendStream(user, extended, part(10, 200));
   await second.close();
 
-  user = await setting.user('reference', localAddress(await takeOver('node', archiveDirectory)));
+  user = await setting.user('java', localAddress(await takeOver('node', archiveDirectory)));
   expect(await user.archive.listRecording(purged)).toEqual([]);
   expect(await user.archive.getStartPosition(shortened)).toBe(SEGMENT_LENGTH);
   await extendStream(user, cut, part(10, 10));
@@ -128,7 +128,7 @@ it('protected recordings are read, truncated, extended and purged by the referen
   await replay(extended, 220);
 });
 
-it('the reference reads and extends a recording that has an owner, and the owner still holds afterwards', async () => {
+it('Java Aeron reads and extends a recording that has an owner, and the owner still holds afterwards', async () => {
   const keysOf = (name: string) => ({
     'aeron.security.key.file': join(folder, `${name}.key`),
     'aeron.security.peers.file': join(folder, 'peers.txt'),
@@ -153,7 +153,7 @@ it('the reference reads and extends a recording that has an owner, and the owner
     drivers.driver('aeronmd', keysOf('guest')),
   ]);
   const connect = (archive: InteropArchive, { directory }: typeof shopDriver) =>
-    setting.user('reference', remoteAddress(archive, directory));
+    setting.user('java', remoteAddress(archive, directory));
   const shop = await connect(first, shopDriver);
   const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=${TERM_LENGTH}|mtu=1408`;
   await shop.archive.startRecording(channel, STREAM_ID, 'REMOTE');
@@ -165,8 +165,8 @@ it('the reference reads and extends a recording that has an owner, and the owner
   await eventually('recorded', async () => (await shop.archive.getRecordingPosition(0)) === position);
   await first.close();
 
-  const second = await takeOver('reference', first.archiveDirectory);
-  const local = await setting.user('reference', localAddress(second));
+  const second = await takeOver('java', first.archiveDirectory);
+  const local = await setting.user('java', localAddress(second));
   const owned = [{ sourceIdentity: expect.stringMatching(/ owner=shop$/) }];
   expect(await local.archive.listRecording(0)).toMatchObject(owned);
   await replay(local, UNFINISHED_RUN.count);
@@ -183,7 +183,7 @@ it('the reference reads and extends a recording that has an owner, and the owner
 
 async function record({ from, end }: Way): Promise<Recorded> {
   const ended = await setting.archive(from, { hasOwnProcess: end === 'kill' });
-  const user: ArchiveUser = await setting.user('reference', localAddress(ended));
+  const user: ArchiveUser = await setting.user('java', localAddress(ended));
   const { client, archive } = user;
   const stopped = await recordStream(user, STREAM_ID, RUN);
   await archive.detachSegments(stopped.recordingId, SEGMENT_LENGTH);

@@ -18,8 +18,8 @@ const SETTINGS = {
 };
 
 const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node'],
-  ['node', 'reference'],
+  ['java', 'node'],
+  ['node', 'java'],
 ];
 
 const setting = new ArchiveSetting();

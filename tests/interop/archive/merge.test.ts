@@ -2,7 +2,7 @@
 /** From a recording to the live stream, with clients and archives of both implementations. */
 
 import { freePort } from '../../support/ports.ts';
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import { type ArchiveUser, type ArchiveUserKind, localAddress } from './support/archive-users.ts';
@@ -13,8 +13,8 @@ const FROM_START = -1;
 
 /** Archive, publisher, and the client that merges. */
 const SIDES: readonly [ArchiveKind, ArchiveUserKind, ArchiveUserKind][] = [
-  ['reference', 'reference', 'node'],
-  ['node', 'node', 'reference'],
+  ['java', 'java', 'node'],
+  ['node', 'node', 'java'],
 ];
 
 describe.each(SIDES)('an archive of kind %s, with a publisher of kind %s and a client of kind %s', (...sides) => {
@@ -67,12 +67,12 @@ describe.each(SIDES)('an archive of kind %s, with a publisher of kind %s and a c
     await publisher.client.closePublication('p');
   });
 
-  (isKnown('persistent-subscription', REFERENCE_VERSION, clientKind) ? it : it.skip).each(
+  (isKnown('persistent-subscription', JAVA_AERON_VERSION, clientKind) ? it : it.skip).each(
     [
       ['IPC', 'aeron:ipc?term-length=64k', 'aeron:ipc'],
       ['a free port', 'aeron:ipc?term-length=64k', 'aeron:udp?endpoint=localhost:0'],
       ['a response channel', 'aeron:ipc?term-length=64k', 'aeron:ipc?control-mode=response'],
-    ].filter(([name]) => name !== 'a response channel' || isKnown('ipc-response', REFERENCE_VERSION, archiveKind)),
+    ].filter(([name]) => name !== 'a response channel' || isKnown('ipc-response', JAVA_AERON_VERSION, archiveKind)),
   )('reads a recording and then the live stream persistently, replayed over %s', async (_name, live, replayChannel) => {
     const messages = { minLength: 10, maxLength: 5000, seed: 4 };
     await publisher.archive.startRecording(live, streamId, 'LOCAL');

@@ -23,8 +23,8 @@ const BOUNDARY = 2 * SEGMENT_LENGTH;
 const COUNT_BEFORE = (BOUNDARY / TERM_LENGTH) * Math.floor(TERM_LENGTH / FRAME_LENGTH);
 
 const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node'],
-  ['node', 'reference'],
+  ['java', 'node'],
+  ['node', 'java'],
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {

@@ -2,7 +2,7 @@
 /** Every operation of an archive client, with clients and archives of both implementations. */
 
 import { freePort } from '../../support/ports.ts';
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
 import {
@@ -31,8 +31,8 @@ const NO_RECORDING = 999_999;
 const ALL_AND_STOP = -2;
 
 const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node'],
-  ['node', 'reference'],
+  ['java', 'node'],
+  ['node', 'java'],
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {
@@ -105,7 +105,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     await user.client.publish('p', run);
     const { position } = await user.client.describe('p');
     await eventually('recorded', async () => (await user.archive.getRecordingPosition(recordingId)) === position);
-    const length = isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? ALL_AND_STOP : position;
+    const length = isKnown('replay-and-stop', JAVA_AERON_VERSION, archiveKind) ? ALL_AND_STOP : position;
     await user.archive.replay('now', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { length });
     await user.client.consume('now', run);
     await user.client.awaitImages('now', 0);
@@ -162,7 +162,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(true);
     await eventually('stopped', async () => (await user.archive.getStopPosition(recordingId)) === 0);
     expect(await user.archive.tryStopRecordingByIdentity(recordingId)).toBe(false);
-    // The client of the reference throws for a recording that has never existed.
+    // The Java client throws for a recording that has never existed.
     const isStopped = await user.archive.tryStopRecordingByIdentity(NO_RECORDING).catch(() => false);
     expect(isStopped).toBe(false);
     await user.client.closePublication('p');
@@ -200,7 +200,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     expect(await user.archive.listRecordingsForUri(0, 10, 'alias=second', streamId + 1)).toEqual([]);
     expect(await user.archive.listRecording(second.recordingId)).toEqual([all[1]]);
     expect(await user.archive.listRecording(NO_RECORDING)).toEqual([]);
-    if (!isKnown('update-channel', REFERENCE_VERSION, archiveKind, clientKind)) {
+    if (!isKnown('update-channel', JAVA_AERON_VERSION, archiveKind, clientKind)) {
       return;
     }
     await user.archive.updateChannel(second.recordingId, 'aeron:ipc?alias=third');
@@ -245,7 +245,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
     const [image] = await user.client.images('replay');
     expect(image?.sessionId).toBe(Number(BigInt.asIntN(32, replaySessionId)));
     await user.archive.stopReplay(replaySessionId);
-    if (!isKnown('revoke', REFERENCE_VERSION, archiveKind)) {
+    if (!isKnown('revoke', JAVA_AERON_VERSION, archiveKind)) {
       // Such an archive only closes the replay, so the image stays until it is read.
       await eventually('the end of the image', async () => {
         await user.client.poll('replay', SEGMENT_OF_MESSAGES.count);

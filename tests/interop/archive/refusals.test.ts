@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests that an archive refuses. Both implementations give the same error code, and ours uses the words of the
- * reference.
+ * Requests that an archive refuses. Both implementations give the same error code, and ours uses Java Aeron's
+ * words.
  */
-import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION } from '../support/java-versions.ts';
 import { eventually } from '../support/wait.ts';
 import type { ArchiveOperations } from './support/archive-operations.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -40,7 +40,7 @@ interface Row {
   readonly what: string;
   readonly ask: (archive: ArchiveOperations, recorded: Recorded) => Promise<unknown>;
   readonly code: string;
-  /** Of the reference's text. */
+  /** Of Java Aeron's text. */
   readonly words: string;
   /** Of a release without the code INVALID_POSITION, if they differ. */
   readonly olderWords?: string;
@@ -242,8 +242,8 @@ const ROWS: readonly Row[] = [
 ];
 
 const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node'],
-  ['node', 'reference'],
+  ['java', 'node'],
+  ['node', 'java'],
 ];
 
 describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archiveKind, clientKind) => {
@@ -269,7 +269,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
   };
 
   it.each(ROWS)('$what', async ({ ask, code, words, olderWords = words }) => {
-    const isOlder = code === 'INVALID_POSITION' && !isKnown('invalid-position', REFERENCE_VERSION, archiveKind);
+    const isOlder = code === 'INVALID_POSITION' && !isKnown('invalid-position', JAVA_AERON_VERSION, archiveKind);
     await expectRefusal(ask(user.archive, recorded), isOlder ? 'GENERIC' : code, isOlder ? olderWords : words);
   });
 
@@ -299,7 +299,7 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     await user.client.closeSubscription('replay');
   });
 
-  (isKnown('replay-and-stop', REFERENCE_VERSION, archiveKind) ? it : it.skip)(
+  (isKnown('replay-and-stop', JAVA_AERON_VERSION, archiveKind) ? it : it.skip)(
     'to replay an empty recording up to its end',
     async () => {
       const { errorCode, text } = await refusalBy(replay('empty', { length: -2 })(user.archive, recorded));
@@ -313,8 +313,8 @@ describe.each(SIDES)('an archive of kind %s refuses a client of kind %s', (archi
     const middle = SEGMENT_LENGTH + 64;
     const truncate = user.archive.truncateRecording(recordingId, middle);
     await expectRefusal(truncate, 'GENERIC', `${middle} position not aligned to a data header`);
-    // The reference has changed the catalog by then.
-    expect(await user.archive.getStopPosition(recordingId)).toBe(archiveKind === 'reference' ? middle : position);
+    // Java Aeron has changed the catalog by then.
+    expect(await user.archive.getStopPosition(recordingId)).toBe(archiveKind === 'java' ? middle : position);
   });
 
   it('more recordings than the setting allows', async () => {

@@ -24,8 +24,8 @@ const REPLAY_STREAM_ID = 2000;
 
 /** Source archive, copying archive, and the client of the latter. */
 const SIDES: readonly [ArchiveKind, ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node', 'reference'],
-  ['node', 'reference', 'node'],
+  ['java', 'node', 'java'],
+  ['node', 'java', 'node'],
 ];
 
 /** Options of a replication. PORT and OTHER stand for ports that are free. */
@@ -34,7 +34,7 @@ const OPTIONS: readonly ReplicationInfo[] = [
   { replicationSessionId: 12_345 },
   { replicationChannel: 'aeron:udp?endpoint=localhost:PORT' },
   {
-    // The reference can replay over a response channel only where the source answers over one.
+    // Java Aeron can replay over a response channel only where the source answers over one.
     replicationChannel: 'aeron:udp?control-mode=response|control=localhost:PORT',
     srcResponseChannel: 'aeron:udp?control-mode=response|control=localhost:OTHER',
   },

@@ -16,7 +16,7 @@ const CONTROL_STREAM_ID = 10;
 const MODULE = pathToFileURL(join(__dirname, 'support', 'node-security.mjs')).href;
 
 const SETTINGS: Readonly<Record<ArchiveKind, Readonly<Record<string, string>>>> = {
-  reference: {
+  java: {
     'aeron.archive.authenticator.supplier': 'interop.ArchiveAuthenticator',
     'aeron.archive.authorisation.service.supplier': 'interop.ArchiveAuthorisation',
   },
@@ -27,8 +27,8 @@ const SETTINGS: Readonly<Record<ArchiveKind, Readonly<Record<string, string>>>> 
 };
 
 const SIDES: readonly [ArchiveKind, ArchiveUserKind][] = [
-  ['reference', 'node'],
-  ['node', 'reference'],
+  ['java', 'node'],
+  ['node', 'java'],
 ];
 
 describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveKind, clientKind) => {
@@ -69,7 +69,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
   it('lets another archive copy with the credentials of the request', async () => {
     const owner = await setting.user(clientKind, address, { credentials: 'admin:secret' });
     const { recordingId, position } = await recordStream(owner, STREAM_ID, SEGMENT_OF_MESSAGES);
-    const copying = await setting.archive(archiveKind === 'node' ? 'reference' : 'node');
+    const copying = await setting.archive(archiveKind === 'node' ? 'java' : 'node');
     const copier = await setting.user(clientKind, localAddress(copying));
     const copy = (encodedCredentials: string): Promise<number> =>
       copier.archive.replicate(recordingId, CONTROL_STREAM_ID, archive.controlChannel, { encodedCredentials });

@@ -8,7 +8,7 @@ import { variants } from '../../support/variants.ts';
 import { type ClientKind, eventually } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
 import type { ConsumeWay, PublishWay } from '../support/interop-client.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -32,14 +32,14 @@ const WAYS: readonly [PublishWay, ConsumeWay, number][] = [
 
 /** Acting client, observing client. */
 const SIDES: readonly [ClientKind, ClientKind][] = [
-  ['reference', 'node-process'],
-  ['node-process', 'reference'],
+  ['java', 'node-process'],
+  ['node-process', 'java'],
 ];
-const [version = ''] = REFERENCE_VERSIONS;
+const [version = ''] = JAVA_AERON_VERSIONS;
 
 export function describeClientOperations(kind: DriverKind): void {
   // The acting client is of the other implementation than the driver.
-  const sides = variants(SIDES, ([acting]) => (acting === 'reference') !== (kind === 'reference'));
+  const sides = variants(SIDES, ([acting]) => (acting === 'java') !== (kind === 'java'));
   describe.each(sides)('from a client of kind %s to one of kind %s', (from, to) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { MediaDriver } from '@aeron/driver';
 import { eventually } from '../support/clients.ts';
 import { freshDirectory } from '../support/driver-directories.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -22,10 +22,10 @@ function ownDriverWithToken(): Promise<MediaDriver> {
   });
 }
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
   describe.each([
-    ['aeronmd', 'reference'],
-    ['reference', 'node'],
+    ['aeronmd', 'java'],
+    ['java', 'node'],
   ] as const)('a driver of kind %s, with a termination request of a client of kind %s', (kind, client) => {
     const setting = new Setting(version);
     afterEach(() => setting.close(), 60 * SECONDS);
@@ -49,13 +49,13 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
     });
   });
 
-  // The reference's driver does not pass the token to its validator: docs/interop.md.
-  it('our driver passes the token of a reference client to its validator', async () => {
+  // The Java driver does not pass the token to its validator: docs/interop.md.
+  it('our driver passes the token of a Java client to its validator', async () => {
     const setting = new Setting(version);
     const driver = await ownDriverWithToken();
     try {
       const directory = driver.aeronDirectoryName;
-      const asking = await setting.client('reference', { directory });
+      const asking = await setting.client('java', { directory });
       expect(await asking.requestDriverTermination(directory, 'another word')).toBe(true);
       expect(await asking.addPublication('p', CHANNEL, 1)).toEqual(expect.any(Number));
       expect(await asking.requestDriverTermination(directory, 'the word')).toBe(true);

@@ -8,7 +8,7 @@ import { ClusterBackup, ClusterTool } from '@aeron/cluster';
 import { clusterTool } from '../../cluster/support/cluster-tool.ts';
 import { freePort } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
-import { killForRestart, type NodeKind, ofKind } from './support/reference-nodes.ts';
+import { killForRestart, type NodeKind, ofKind } from './support/java-nodes.ts';
 import { ToolStage } from './support/tool-stage.ts';
 
 const LIMIT_MS = 240_000;
@@ -51,8 +51,8 @@ async function follow(
   await untilLevel();
   await ask(stage, 'two');
   expect(await stage.ours(stage.directory, 'snapshot')).toMatch(/^0 /);
-  expect(await stage.reference(directory, 'backup-query')).toMatch(/^0 .* next: /);
-  // With a delay the reference's command fails: it takes the next field of the mark file for the driver's directory.
+  expect(await stage.java(directory, 'backup-query')).toMatch(/^0 .* next: /);
+  // With a delay Java Aeron's command fails: it takes the next field of the mark file for the driver's directory.
   expect(await stage.ours(directory, 'backup-query', '0')).toMatch(/^0 .* setting next: /);
   await until(
     () => new ClusterTool(directory).recordingLog().filter(({ type }) => type === 'SNAPSHOT').length >= 4,
@@ -78,7 +78,7 @@ async function restore(stage: ToolStage, directory: string, kind: NodeKind, memb
 }
 
 it(
-  'the backup of the reference copies our node',
+  'the Java backup copies our node',
   async () => {
     await using stage = await ToolStage.start('ours', { [AUTHENTICATOR]: SECURITY });
     const { directory, endpoints } = await prepare(stage);
@@ -104,9 +104,9 @@ it(
 );
 
 it(
-  'our backup copies a node of the reference',
+  'our backup copies a Java node',
   async () => {
-    await using stage = await ToolStage.start('reference', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
+    await using stage = await ToolStage.start('java', { [AUTHENTICATOR]: 'interop.ArchiveAuthenticator' });
     const { directory, endpoints } = await prepare(stage);
     {
       await using server = await ArchivingMediaDriver.launchEmbedded({
@@ -141,7 +141,7 @@ it(
     await points.run('backup', endpoints);
     await points.run('backup', endpoints);
     expect(lines.join()).toMatch(/backup is complete.* point=2 /);
-    await restore(stage, `${directory}-points`, 'reference');
+    await restore(stage, `${directory}-points`, 'java');
   },
   LIMIT_MS,
 );

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Our client with a cluster of the reference. */
+/** Our client with a Java cluster. */
 
 import { once } from 'node:events';
 import { ClusterClient } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
-import { ReferencePeer } from '../support/reference-peer.ts';
-import { CLUSTER_VERSION, startReferenceNodes } from './support/reference-nodes.ts';
+import { JavaPeer } from '../support/java-peer.ts';
+import { CLUSTER_VERSION, startJavaNodes } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 const TIMEOUT = { timeoutMs: 30 * SECONDS };
 
-describe('a ClusterClient of a cluster of the reference', () => {
-  let peer: ReferencePeer;
+describe('a ClusterClient of a Java cluster', () => {
+  let peer: JavaPeer;
   let nodes: ClusterNodes;
 
   beforeAll(async () => {
     // One test shows that keep-alives outlast the session timeout.
-    peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
-    nodes = await startReferenceNodes(peer, { properties: SHORT_TIMEOUTS.session });
+    peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    nodes = await startJavaNodes(peer, { properties: SHORT_TIMEOUTS.session });
   }, 60 * SECONDS);
   afterAll(async () => {
     await nodes?.close();

@@ -7,22 +7,22 @@
 import { join } from 'node:path';
 import { ClusterClient } from '@aeron/cluster';
 import { until } from '../../support/until.ts';
-import { ReferencePeer } from '../support/reference-peer.ts';
+import { JavaPeer } from '../support/java-peer.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
+import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
-let java: ReferencePeer;
+let java: JavaPeer;
 
 beforeAll(async () => {
-  java = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
+  java = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
 });
 afterAll(() => java?.kill());
 
 it.each<[string, NodeKind[]]>([
-  ['Millisecond', ['reference', 'our module, reference service', 'reference module, our service', 'ours']],
-  ['Nanosecond', ['ours', 'reference']],
+  ['Millisecond', ['java', 'our module, Java service', 'Java module, our service', 'ours']],
+  ['Nanosecond', ['ours', 'java']],
 ])(
   'modules and services of both kinds serve both clients, and share snapshots and log: %s clock',
   async (clock, kinds) => {
@@ -52,9 +52,9 @@ it.each<[string, NodeKind[]]>([
 );
 
 it(
-  'a service keeps its files under a module of the reference, and the reference loads a snapshot that names them @nightly',
+  'a service keeps its files under a Java module, and Java Aeron loads a snapshot that names them @nightly',
   async () => {
-    const kinds = ['reference module, our service', 'ours', 'reference'] as const;
+    const kinds = ['Java module, our service', 'ours', 'java'] as const;
     await using nodes = await startMixedNodes([kinds[0]], { service: join(__dirname, 'programs/journal-service.mjs') });
     let count = 0;
     for (const kind of kinds) {
@@ -76,7 +76,7 @@ it(
 );
 
 it(
-  "our module challenges the reference's client",
+  'our module challenges the Java client',
   async () => {
     await using nodes = await startMixedNodes(['ours'], {
       properties: { 'aeron.cluster.authenticator.supplier': join(__dirname, '../archive/support/node-security.mjs') },
@@ -91,9 +91,9 @@ it(
 );
 
 it(
-  "the reference's module challenges our client",
+  'the Java module challenges our client',
   async () => {
-    await using nodes = await startMixedNodes(['reference'], {
+    await using nodes = await startMixedNodes(['java'], {
       properties: { 'aeron.cluster.authenticator.supplier': 'interop.ArchiveAuthenticator' },
     });
     const aeronDirectoryName = nodes.directory(await untilLevel(nodes), 'driver');

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/cluster/mixed-cluster and consensus-module.
-/** Our services and our client while the leader of three consensus modules of the reference goes and comes back. */
+/** Our services and our client while the leader of three Java consensus modules goes and comes back. */
 import { ClusterClient, ClusteredServiceContainer, type ClusterSessionInfo } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
-import { ReferencePeer } from '../support/reference-peer.ts';
+import { JavaPeer } from '../support/java-peer.ts';
 import { eventually } from '../support/wait.ts';
 import { CountingService } from './support/counting-service.ts';
-import { CLUSTER_VERSION, startReferenceNodes } from './support/reference-nodes.ts';
+import { CLUSTER_VERSION, startJavaNodes } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
-describe('our services under three consensus modules of the reference', () => {
-  let peer: ReferencePeer;
+describe('our services under three Java consensus modules', () => {
+  let peer: JavaPeer;
   let nodes: ClusterNodes;
   const containers: ClusteredServiceContainer[] = [];
 
   beforeAll(async () => {
-    peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
-    nodes = await startReferenceNodes(peer, { hasService: false, count: 3 });
+    peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    nodes = await startJavaNodes(peer, { hasService: false, count: 3 });
   }, 90 * SECONDS);
   afterAll(async () => {
     await Promise.allSettled(containers.map((container) => container.close()));
@@ -47,7 +47,7 @@ describe('our services under three consensus modules of the reference', () => {
       await using client = await ClusterClient.connect({
         aeronDirectoryName: nodes.directory((leader + 1) % 3, 'driver'),
         ingressEndpoints: nodes.ingressEndpoints,
-        // A client with credentials shows its session's secret to the new leader. That must not disturb the reference.
+        // A client with credentials shows its session's secret to the new leader. That must not disturb Java Aeron.
         credentialsSupplier: { encodedCredentials: () => Buffer.from('user'), onChallenge: () => Buffer.from('') },
       });
       const changes: ClusterSessionInfo[] = [];

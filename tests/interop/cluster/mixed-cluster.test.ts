@@ -5,18 +5,11 @@ import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
 import { CountingClient } from './support/counting-client.ts';
-import {
-  killForRestart,
-  kindOf,
-  type NodeKind,
-  ofKind,
-  startMixedNodes,
-  untilLevel,
-} from './support/reference-nodes.ts';
+import { killForRestart, kindOf, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
-const otherKind = (nodes: ClusterNodes, memberId: number): NodeKind => (nodes.isOurs(memberId) ? 'reference' : 'ours');
+const otherKind = (nodes: ClusterNodes, memberId: number): NodeKind => (nodes.isOurs(memberId) ? 'java' : 'ours');
 
 /** Restarts followers until the leader is the only one of its kind. Then the next leader is of the other kind. */
 async function singleOutLeader(nodes: ClusterNodes, client: CountingClient): Promise<number> {
@@ -60,7 +53,7 @@ async function loseLeadersAndTakeSnapshot(nodes: ClusterNodes): Promise<number> 
 it(
   'a mixed cluster loses a leader of each kind, catches up, takes snapshots, and restarts from them',
   async () => {
-    await using nodes = await startMixedNodes(['reference', 'ours', 'ours'], { properties: SHORT_TIMEOUTS.leader });
+    await using nodes = await startMixedNodes(['java', 'ours', 'ours'], { properties: SHORT_TIMEOUTS.leader });
     await untilLevel(nodes);
     const count = await loseLeadersAndTakeSnapshot(nodes);
     await untilLevel(nodes);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/cluster/mixed-cluster and sim/cluster-nodes/operating.
 /**
- * Leadership transfer, retention and disk replacement beside a member of the reference, which knows none of their
+ * Leadership transfer, retention and disk replacement beside a Java member, which knows none of their
  * messages.
  */
 
@@ -10,7 +10,7 @@ import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { LONG_TIMEOUT_MS, SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
+import { ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
 
 const [JAVA, OURS] = [0, 1];
 /**
@@ -37,7 +37,7 @@ async function makeOursLead(nodes: ClusterNodes): Promise<number> {
 }
 
 it('transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk', async () => {
-  await using nodes = await startMixedNodes(['reference', PATIENT_VOTER, PATIENT_VOTER]);
+  await using nodes = await startMixedNodes(['java', PATIENT_VOTER, PATIENT_VOTER]);
   const leader = await makeOursLead(nodes);
   expect(nodes.isOurs(leader)).toBe(true);
   expect(await tool(nodes, leader, 'transfer-leadership', '0')).toBe('member 0 leads');

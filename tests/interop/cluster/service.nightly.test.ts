@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/cluster/consensus-module.
-/** Our service under a consensus module of the reference, with clients of both implementations. */
+/** Our service under a Java consensus module, with clients of both implementations. */
 import { ClusterClient, ClusteredServiceContainer } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
-import { ReferencePeer } from '../support/reference-peer.ts';
+import { JavaPeer } from '../support/java-peer.ts';
 import { eventually } from '../support/wait.ts';
 import { CountingService, LOOP, TIMER } from './support/counting-service.ts';
-import { CLUSTER_VERSION, startReferenceNodes } from './support/reference-nodes.ts';
+import { CLUSTER_VERSION, startJavaNodes } from './support/java-nodes.ts';
 
 const SECONDS = 1000;
 
-describe('our service under a consensus module of the reference', () => {
-  let peer: ReferencePeer;
+describe('our service under a Java consensus module', () => {
+  let peer: JavaPeer;
   let nodes: ClusterNodes;
 
   beforeAll(async () => {
-    peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
-    nodes = await startReferenceNodes(peer, { hasService: false });
+    peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    nodes = await startJavaNodes(peer, { hasService: false });
   }, 60 * SECONDS);
   afterAll(async () => {
     await nodes?.close();
@@ -26,7 +26,7 @@ describe('our service under a consensus module of the reference', () => {
   const launch = async (): Promise<{ service: CountingService; container: ClusteredServiceContainer }> => {
     const service = new CountingService();
     const container = await ClusteredServiceContainer.launch({
-      checksDivergence: true, // the consensus module of the reference must skip the digests
+      checksDivergence: true, // the Java consensus module must skip the digests
       service,
       aeronDirectoryName: nodes.directory(0, 'driver'),
       clusterDirectoryName: nodes.directory(0, 'cluster'),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by golden/cluster-files and sim/cluster-nodes/backup/member-commands.
-/** Our cluster-tool and the reference's ClusterTool on the same node and the same files. */
+/** Our cluster-tool and the Java ClusterTool on the same node and the same files. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
-import { isKnown, NEWEST_VERSION, REFERENCE_VERSION } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSION, NEWEST_VERSION } from '../support/java-versions.ts';
 import { ToolStage } from './support/tool-stage.ts';
 
 const LIMIT_MS = 240_000;
@@ -36,18 +36,18 @@ function withoutOlderWording(output: string): string {
 
 /** Without what depends on the time of the call, and without the text column of hex dumps. */
 function timeless(output: string): string {
-  return (REFERENCE_VERSION === NEWEST_VERSION ? output : withoutOlderWording(output))
+  return (JAVA_AERON_VERSION === NEWEST_VERSION ? output : withoutOlderWording(output))
     .replace(/(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/g, 'TIME')
     .replace(/(activityTimestamp|Ns)=-?\d+/g, '$1')
     .replace(/ {2}\| {2}[^\n]*/g, '');
 }
 
-it.each(['ours', 'reference'] as const)(
+it.each(['ours', 'java'] as const)(
   'both tools print and do the same on a node of this kind: %s',
   async (kind) => {
     await using stage = await ToolStage.start(kind);
-    const { nodes, directory, ours, reference } = stage;
-    const foreign = kind === 'ours' ? reference : ours;
+    const { nodes, directory, ours, java } = stage;
+    const foreign = kind === 'ours' ? java : ours;
     const control = async (command: string, action = command.toUpperCase()): Promise<void> => {
       // The state of the module may lag behind the last command.
       const result = await until(async () => {
@@ -62,21 +62,21 @@ it.each(['ours', 'reference'] as const)(
       for (const command of ['snapshot', 'suspend', 'resume', 'snapshot']) {
         await control(command);
       }
-      if (isKnown('validate-recording-log', REFERENCE_VERSION, 'reference')) {
+      if (isKnown('validate-recording-log', JAVA_AERON_VERSION, 'java')) {
         await control('validate-recording-log', 'VALIDATE_RECORDING_LOG');
-      } else if (kind === 'reference') {
+      } else if (kind === 'java') {
         expect(await ours(directory, 'validate-recording-log')).toMatch(
-          `too old for VALIDATE_RECORDING_LOG: version=${REFERENCE_VERSION}`,
+          `too old for VALIDATE_RECORDING_LOG: version=${JAVA_AERON_VERSION}`,
         );
       }
       await client.request('two', () => true);
       for (const [command = '', ...args] of READING.map((line) => line.split(' '))) {
         expect(timeless(await ours(directory, command, ...args))).toBe(
-          timeless(await reference(directory, command, ...args)),
+          timeless(await java(directory, command, ...args)),
         );
       }
       const headings = (output: string) => timeless(output).match(/^(0 )?(Type:|Cluster component|Aeron driver).*/gm);
-      expect(headings(await ours(directory, 'errors'))).toEqual(headings(await reference(directory, 'errors')));
+      expect(headings(await ours(directory, 'errors'))).toEqual(headings(await java(directory, 'errors')));
     }
     await control('shutdown');
     await until(
@@ -89,8 +89,8 @@ it.each(['ours', 'reference'] as const)(
     const file = readFileSync(join(directory, 'recording.log'));
     const results: string[][] = [];
     for (const [tool, reader] of [
-      [ours, reference],
-      [reference, ours],
+      [ours, java],
+      [java, ours],
     ] as const) {
       const copy = join(nodes.directory(0), `copy${results.length}`);
       mkdirSync(copy);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/cluster/consensus-module and sim/cluster-nodes/queries.
-/** The ledger sample under a consensus module of the reference. */
+/** The ledger sample under a Java consensus module. */
 import { join } from 'node:path';
 import { connect } from '@aeron/typed';
 import { v2 } from '../../../samples/src/ledger/ledger.ts';
 import { until } from '../../support/until.ts';
-import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
+import { ofKind, startMixedNodes, untilLevel } from './support/java-nodes.ts';
 
 const SOURCE = join(__dirname, '..', '..', '..', 'samples', 'src', 'ledger', 'ledger.ts');
 
 it('a typed service runs under a Java module, where queries go through the log, and goes on under ours', async () => {
-  await using nodes = await startMixedNodes(['reference module, our service'], { service: SOURCE });
+  await using nodes = await startMixedNodes(['Java module, our service'], { service: SOURCE });
   const node = 0;
   // As with `peers`, the client opens a path. No member takes it here.
   const open = () =>
@@ -53,7 +53,7 @@ it('a typed service runs under a Java module, where queries go through the log, 
 }, 600_000);
 
 it('our leader puts queries into the log if its quorum needs a Java member', async () => {
-  const kinds = ['ours', 'reference module, our service'] as const;
+  const kinds = ['ours', 'Java module, our service'] as const;
   const properties = { 'aeron.cluster.appointed.leader.id': '0' };
   await using nodes = await startMixedNodes(kinds, { properties, service: SOURCE });
   const leader = await untilLevel(nodes);

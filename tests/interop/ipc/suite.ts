@@ -3,21 +3,21 @@
 import { variants } from '../../support/variants.ts';
 import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
-import { isKnown, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { isKnown, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
 const SECONDS = 1000;
 
 const ROLES = ['publisher', 'subscriber'] as const;
-const KINDS: readonly InteropClient['kind'][] = ['node', 'reference'];
+const KINDS: readonly InteropClient['kind'][] = ['node', 'java'];
 
 export function describeIpc(driverKind: DriverKind): void {
-  // `older-reference` has the older version on our driver, and our client on its driver.
-  const versions = variants(REFERENCE_VERSIONS, (_, index) => index === 0);
+  // `older-java` has the older version on our driver, and our client on its driver.
+  const versions = variants(JAVA_AERON_VERSIONS, (_, index) => index === 0);
   describe.each(versions)('against io.aeron:aeron-all:%s', (version) => {
     let driver: InteropDriver;
-    // Each role has its own process, because a process of the reference executes one command at a time.
+    // Each role has its own process, because a Java process executes one command at a time.
     const clients = new Map<string, InteropClient>();
 
     beforeAll(async () => {
@@ -43,7 +43,7 @@ export function describeIpc(driverKind: DriverKind): void {
     }
 
     const pairs = KINDS.flatMap((publisher) => KINDS.map((subscriber) => [publisher, subscriber] as const)).filter(
-      (pair) => (driverKind === 'reference' ? pair.includes('node') : true),
+      (pair) => (driverKind === 'java' ? pair.includes('node') : true),
     );
 
     describe.each(pairs)('from a publisher of kind %s to a subscriber of kind %s', (publisherKind, subscriberKind) => {
@@ -170,7 +170,7 @@ export function describeIpc(driverKind: DriverKind): void {
     it(
       'lets each client read the counters of the other',
       async () => {
-        const [a, b] = [client('node'), client('reference')];
+        const [a, b] = [client('node'), client('java')];
         for (const [owner, viewer] of [
           [a, b],
           [b, a],
@@ -188,7 +188,7 @@ export function describeIpc(driverKind: DriverKind): void {
       60 * SECONDS,
     );
 
-    (isKnown('next-session-id', version, 'reference') ? it : it.skip)(
+    (isKnown('next-session-id', version, 'java') ? it : it.skip)(
       'gives unused session ids to both',
       async () => {
         const ids = [];
@@ -201,18 +201,18 @@ export function describeIpc(driverKind: DriverKind): void {
       60 * SECONDS,
     );
 
-    // The reference refuses what is out of bounds with GENERIC_ERROR, ours with INVALID_CHANNEL: docs/interop.md.
-    const outOfBounds = driverKind === 'reference' ? 11 : 1;
+    // Java Aeron refuses what is out of bounds with GENERIC_ERROR, ours with INVALID_CHANNEL: docs/interop.md.
+    const outOfBounds = driverKind === 'java' ? 11 : 1;
     it.each([
       ['aeron:ipc?term-length=63', outOfBounds],
       ['aeron:ipc?mtu=100', outOfBounds],
-      ['aeron:ipc?init-term-id=1', driverKind === 'reference' && version === REFERENCE_VERSIONS[1] ? 11 : 1],
+      ['aeron:ipc?init-term-id=1', driverKind === 'java' && version === JAVA_AERON_VERSIONS[1] ? 11 : 1],
     ])(
       'refuses %s to both with the same code',
       async (channel, code) => {
         const add = (kind: (typeof KINDS)[number]) => client(kind).addPublication('bad', channel, STREAM_ID);
         await expect(add('node')).rejects.toMatchObject({ errorCodeValue: code });
-        await expect(add('reference')).rejects.toThrow(`errorCodeValue=${code}`);
+        await expect(add('java')).rejects.toThrow(`errorCodeValue=${code}`);
       },
       60 * SECONDS,
     );

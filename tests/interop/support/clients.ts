@@ -2,9 +2,9 @@
 /** Connects a client of either implementation. */
 import { LONG_TIMEOUT_MS } from '../../support/timeouts.ts';
 import type { ClientKind, InteropClient } from './interop-client.ts';
+import { JavaClient } from './java-client.ts';
 import { NodeClient } from './node-client.ts';
 import { connectNodeProcess } from './node-process-client.ts';
-import { ReferenceClient } from './reference-client.ts';
 
 export type { ClientKind, InteropClient } from './interop-client.ts';
 export { eventually } from './wait.ts';
@@ -12,7 +12,7 @@ export { eventually } from './wait.ts';
 export async function connectClient(
   kind: ClientKind,
   directory: string,
-  referenceVersion: string,
+  aeronVersion: string,
   driverTimeoutMs = LONG_TIMEOUT_MS,
 ): Promise<InteropClient> {
   switch (kind) {
@@ -21,6 +21,6 @@ export async function connectClient(
     case 'node-process':
       return connectNodeProcess(directory, driverTimeoutMs);
     default:
-      return ReferenceClient.connect(directory, referenceVersion, driverTimeoutMs);
+      return JavaClient.connect(directory, aeronVersion, driverTimeoutMs);
   }
 }

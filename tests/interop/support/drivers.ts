@@ -9,10 +9,10 @@ import { MediaDriver } from '@aeron/driver';
 import { servingPid } from '../../support/driver-view.ts';
 import { environmentOf, LONG_TIMEOUTS } from '../../support/timeouts.ts';
 import { freshDirectory } from './driver-directories.ts';
-import { ReferencePeer } from './reference-peer.ts';
+import { JavaPeer } from './java-peer.ts';
 import { eventually } from './wait.ts';
 
-export type DriverKind = 'node' | 'aeronmd' | 'reference';
+export type DriverKind = 'node' | 'aeronmd' | 'java';
 
 export interface InteropDriver {
   readonly directory: string;
@@ -24,7 +24,7 @@ export interface InteropDriver {
 
 export async function startDriver(
   kind: DriverKind,
-  referenceVersion: string,
+  aeronVersion: string,
   settings: Readonly<Record<string, string>> = {},
   directory: string = freshDirectory(),
 ): Promise<InteropDriver> {
@@ -34,7 +34,7 @@ export async function startDriver(
     case 'aeronmd':
       return startDaemon(directory, settings);
     default:
-      return startReference(directory, settings, referenceVersion);
+      return startJava(directory, settings, aeronVersion);
   }
 }
 
@@ -90,12 +90,12 @@ async function startDaemon(directory: string, settings: Readonly<Record<string, 
   };
 }
 
-async function startReference(
+async function startJava(
   directory: string,
   settings: Readonly<Record<string, string>>,
-  referenceVersion: string,
+  aeronVersion: string,
 ): Promise<InteropDriver> {
-  const peer = await ReferencePeer.start(referenceVersion);
+  const peer = await JavaPeer.start(aeronVersion);
   await peer.call(
     'driver',
     directory,

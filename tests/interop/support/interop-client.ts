@@ -2,10 +2,10 @@
 /** A common interface for clients of both implementations, so that each test can use both in each role. */
 
 /**
- * `node`: in this process; `node-process`: in one of its own; `reference`: the reference's client, in a process of its
+ * `node`: in this process; `node-process`: in one of its own; `java`: the Java client, in a process of its
  * own.
  */
-export type ClientKind = 'node' | 'node-process' | 'reference';
+export type ClientKind = 'node' | 'node-process' | 'java';
 export type PublishWay = 'claim' | 'vector' | 'padded' | 'block';
 export type ConsumeWay = 'controlled' | 'bounded' | 'bounded-controlled' | 'block' | 'raw';
 /** What can be added without waiting for the driver. */

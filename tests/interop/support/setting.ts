@@ -47,5 +47,5 @@ export class Setting {
 
 /** The client of the same implementation. */
 export function clientOf(driver: DriverKind): ClientKind {
-  return driver === 'reference' ? 'reference' : 'node';
+  return driver === 'java' ? 'java' : 'node';
 }

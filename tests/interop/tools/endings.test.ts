@@ -4,37 +4,37 @@ import { spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freshDirectory } from '../support/driver-directories.ts';
-import { peerArguments } from '../support/reference-jar.ts';
-import { failureOf, ownTool, referenceTool } from '../support/reference-tools.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { peerArguments } from '../support/java-jar.ts';
+import { failureOf, javaTool, ownTool } from '../support/java-tools.ts';
+import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 
 jest.setTimeout(120_000);
 
-describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
-  it('loss-stat fails like the reference without a report', async () => {
+describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+  it('loss-stat fails like Java Aeron without a report', async () => {
     const directory = freshDirectory();
-    const theirs = await failureOf(referenceTool(version, directory, ['LossStat']));
+    const theirs = await failureOf(javaTool(version, directory, ['LossStat']));
     const ours = await failureOf(ownTool(directory, ['loss-stat']));
     expect(ours.code).toBe(theirs.code);
     expect(ours.stderr).toContain(theirs.stderr);
   });
 
-  it("the reference's DriverTool terminates our driver", async () => {
+  it('the Java DriverTool terminates our driver', async () => {
     const setting = new Setting(version);
     try {
       const { directory } = await setting.driver('aeronmd', {
         'aeron.driver.termination.validator': 'io.aeron.driver.DefaultAllowTerminationValidator',
       });
-      await referenceTool(version, directory, ['DriverTool', 'terminate']);
+      await javaTool(version, directory, ['DriverTool', 'terminate']);
       await eventually('driver gone', () => !existsSync(directory));
     } finally {
       await setting.close();
     }
   });
 
-  it('driver-tool terminates a driver of the reference', async () => {
+  it('driver-tool terminates a Java driver', async () => {
     const directory = freshDirectory();
     const java = spawn(
       'java',

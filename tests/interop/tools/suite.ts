@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for
+ * Our operator tools and those of Java Aeron on the same directory. Their output must be equal, line by line, for
  * drivers of both implementations.
  */
 
@@ -13,8 +13,8 @@ import { until } from '../../support/until.ts';
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind, InteropDriver } from '../support/drivers.ts';
-import { ownTool, referenceTool } from '../support/reference-tools.ts';
-import { NEWEST_VERSION, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { javaTool, ownTool } from '../support/java-tools.ts';
+import { JAVA_AERON_VERSIONS, NEWEST_VERSION } from '../support/java-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -33,7 +33,7 @@ type Command = readonly string[];
 type Mask = (line: string) => string | undefined;
 
 export function describeTools(driverKind: DriverKind): void {
-  describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+  describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     const setting = new Setting(version);
     let driver: InteropDriver;
     let directory: string;
@@ -44,9 +44,9 @@ export function describeTools(driverKind: DriverKind): void {
       driver = await setting.driver(driverKind, LOSSES);
       directory = driver.directory;
       node = await setting.client('node', driver);
-      const reference = await setting.client('reference', driver);
-      await streamOverIpc(node, reference);
-      await streamOverUdp(reference, node);
+      const java = await setting.client('java', driver);
+      await streamOverIpc(node, java);
+      await streamOverUdp(java, node);
       await node.addCounter('own', 1001, 'counter of an application');
       await expect(node.addPublication('bad', 'aeron:udp?endpoint=not-an-endpoint', 1)).rejects.toThrow();
     }, 120 * SECONDS);
@@ -55,16 +55,16 @@ export function describeTools(driverKind: DriverKind): void {
     /** Compares the output of both. It waits for a moment at which the driver changes nothing. */
     async function compare(own: Command, theirs: Command, mask: Mask, sort = false): Promise<string[]> {
       const { ours, expected } = await until(async () => {
-        const [before, reference, after] = [
+        const [before, java, after] = [
           await ownTool(directory, own),
-          await referenceTool(version, directory, theirs),
+          await javaTool(version, directory, theirs),
           await ownTool(directory, own),
         ];
         const ordered = (text: string) =>
           comparable(sort ? withSortedBlocks(text) : text)
             .split('\n')
             .flatMap((line) => mask(line) ?? []);
-        const [ours, expected] = [ordered(before), ordered(reference)];
+        const [ours, expected] = [ordered(before), ordered(java)];
         const isStill = before === after || ours.join('\n') === expected.join('\n');
         return isStill && { ours, expected };
       }, 'a driver that changes nothing while the tools run');
@@ -93,7 +93,7 @@ export function describeTools(driverKind: DriverKind): void {
     ];
     it.each(variants(filters, (_, index) => index < 1))('aeron-stat applies the same filter: %s', async (filter) => {
       await compare(['aeron-stat', 'watch=false', ...filter], ['AeronStat', 'watch=false', ...filter], (line) =>
-        // The reference does not know that our counter `log-mem` belongs to a stream, so it can't filter it.
+        // Java Aeron does not know that our counter `log-mem` belongs to a stream, so it can't filter it.
         line.includes(' - log-mem: ') ? undefined : withoutMovingValue(withoutHeartbeat(line)),
       );
     });
@@ -121,7 +121,7 @@ export function describeTools(driverKind: DriverKind): void {
       const cnc = mapCncFile(nodePlatform(), cncFilePath(directory), { access: 'read-only' });
       writeFileSync(file, Buffer.concat([Buffer.alloc(offset, 1), cnc.errorLog.bytes]));
       cnc.close();
-      const theirs = await referenceTool(version, directory, ['ErrorStat'], {
+      const theirs = await javaTool(version, directory, ['ErrorStat'], {
         'aeron.samples.error.file.name': file,
         'aeron.samples.error.file.offset': String(offset),
       });
@@ -152,7 +152,7 @@ export function describeTools(driverKind: DriverKind): void {
           comparable(output)
             .replace(/^\d\d:\d\d:\d\d /gm, 'now ')
             .replace(/heartbeat age -?\d+ms/, 'heartbeat age');
-        const [ours, expected] = [await ownTool(left, own), await referenceTool(version, left, theirs)].map(untimed);
+        const [ours, expected] = [await ownTool(left, own), await javaTool(version, left, theirs)].map(untimed);
         expect(ours).toBe(expected);
         expect(ours).not.toBe('');
       };
@@ -181,7 +181,7 @@ export function describeTools(driverKind: DriverKind): void {
     it('log-inspector prints the same with all of its settings @nightly', async () => {
       const folder = join(directory, 'images');
       const log = join(folder, readdirSync(folder)[0] ?? '');
-      const theirs = await referenceTool(version, directory, ['LogInspector', log, '8'], {
+      const theirs = await javaTool(version, directory, ['LogInspector', log, '8'], {
         'aeron.log.inspector.data.format': 'ascii',
         'aeron.log.inspector.skipDefaultHeader': 'true',
         'aeron.log.inspector.scanOverZeroes': 'true',
@@ -204,7 +204,7 @@ export function describeTools(driverKind: DriverKind): void {
       };
       const own = await ownTool(directory, ['set-controllable-idle-strategy', '3']);
       expect(await status()).toBe(3);
-      const theirs = await referenceTool(version, directory, ['SetControllableIdleStrategy', '2']);
+      const theirs = await javaTool(version, directory, ['SetControllableIdleStrategy', '2']);
       expect(await status()).toBe(2);
       expect(own).toBe(theirs.replace('2', '3'));
     });
@@ -237,7 +237,7 @@ async function leaveUnread(client: InteropClient, channelPrefix: string): Promis
   await client.publish(channel, { ...RUN, count: 10 });
 }
 
-/** Sorts the streams, because the reference prints them in any order. */
+/** Sorts the streams, because Java Aeron prints them in any order. */
 function withSortedBlocks(text: string): string {
   const [title = '', ...lines] = text.split('\n');
   return [title, ...lines.join('\n').split('\n\n').sort()].join('\n\n');

@@ -9,12 +9,12 @@ import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { streamCounter, systemCounter } from '../support/driver-counters.ts';
 import type { DriverKind } from '../support/drivers.ts';
+import { isKnown, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { LOSSES } from '../support/losses.ts';
-import { isKnown, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
-const KINDS: readonly DriverKind[] = ['aeronmd', 'reference'];
+const KINDS: readonly DriverKind[] = ['aeronmd', 'java'];
 const COUNT = 500;
 
 const BACK_OFF = {
@@ -28,7 +28,7 @@ const SEND_LOSSES = Object.fromEntries(Object.entries(LOSSES).filter(([name]) =>
 
 export function describeGroupLoss(from: DriverKind): void {
   const receiverKinds = variants(KINDS, (kind) => kind !== from);
-  describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+  describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     const setting = new Setting(version);
     const clients = new Map<string, InteropClient>();
     let streamId = 10_000;
@@ -118,7 +118,7 @@ export function describeGroupLoss(from: DriverKind): void {
       it.each(receiverKinds)(
         'nak-delay: the receiver of kind %s waits before it sends a NAK',
         async (to) => {
-          const delayMs = to === 'reference' ? 20 : 300;
+          const delayMs = to === 'java' ? 20 : 300;
           const [publisher, receiver] = [client(from, 'sound'), client(to, 'receives')];
           const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
           const naksBefore = await systemCounter(receiver, 'NAK_MESSAGES_SENT');
@@ -129,9 +129,9 @@ export function describeGroupLoss(from: DriverKind): void {
             ? ((await streamCounter(receiver, 'RECEIVER_NAKS_SENT', streamId)) ?? 0)
             : (await systemCounter(receiver, 'NAK_MESSAGES_SENT')) - naksBefore;
           expect(naks).toBeGreaterThan(0);
-          // The reference requests one gap at a time, each after the delay. Our driver requests all gaps of its window
+          // Java Aeron requests one gap at a time, each after the delay. Our driver requests all gaps of its window
           // together.
-          expect(performance.now() - startMs).toBeGreaterThan((to === 'reference' ? naks : 1) * delayMs);
+          expect(performance.now() - startMs).toBeGreaterThan((to === 'java' ? naks : 1) * delayMs);
           await publisher.closePublication('p');
           await receiver.awaitImages('s', 0);
           await receiver.closeSubscription('s');

@@ -6,7 +6,7 @@ import { freePort } from '../../support/ports.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
-import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { clientOf, Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 
@@ -21,7 +21,7 @@ const RESOLVER_CACHE_TYPE_ID = 16;
 const run = (seed: number) => ({ first: 0, count: 300, minLength: 0, maxLength: 2048, seed });
 
 export function describeLife(publisherDriver: DriverKind, subscriberDriver: DriverKind): void {
-  describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
+  describe.each(JAVA_AERON_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (version) => {
     describe(`from a driver of kind ${publisherDriver} to one of kind ${subscriberDriver}`, () => {
       const setting = new Setting(version);
       afterEach(() => setting.close(), 60 * SECONDS);

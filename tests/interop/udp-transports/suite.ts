@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each datagram transport and threading mode of our driver on the main UDP paths, to and from the reference's driver,
+ * Each datagram transport and threading mode of our driver on the main UDP paths, to and from the Java driver,
  * also with losses in our driver. The other tests use `SHARED` with the best transport of the machine.
  */
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import { systemCounter } from '../support/driver-counters.ts';
+import { ALL_VERSIONS_VARIABLE, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 import { LOSSES } from '../support/losses.ts';
 import { carry, MAIN_UDP_CELLS, UNICAST } from '../support/main-udp-cells.ts';
-import { ALL_VERSIONS_VARIABLE, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
 import { Setting } from '../support/setting.ts';
 
 const SECONDS = 1000;
@@ -41,13 +41,13 @@ const CHOSEN_WAYS = WAYS.filter(
 const CELLS = variants(MAIN_UDP_CELLS, ({ name }) => /1344 bytes|MTU|^multicast/.test(name));
 const ON_LINUX_ONLY = ['batch', 'offload'];
 
-const [version = ''] = REFERENCE_VERSIONS;
+const [version = ''] = JAVA_AERON_VERSIONS;
 const setting = new Setting(version);
 let theirs: InteropClient;
 let streamId = 7000;
 
 beforeAll(async () => {
-  theirs = await setting.client('node', await setting.driver('reference', SETTINGS));
+  theirs = await setting.client('node', await setting.driver('java', SETTINGS));
 }, 60 * SECONDS);
 afterAll(() => setting.close(), 60 * SECONDS);
 
@@ -82,8 +82,8 @@ export function describeWays(prefix: string): void {
         expect(labels).toContainEqual(expect.stringMatching(`^Conductor max cycle time doing its work in ns: ${mode}`));
       });
 
-      it.each(CELLS)('sends to the reference: $name', (cell) => carry(cell, ours, theirs, streamId), 60 * SECONDS);
-      it.each(CELLS)('receives from the reference: $name', (cell) => carry(cell, theirs, ours, streamId), 60 * SECONDS);
+      it.each(CELLS)('sends to Java Aeron: $name', (cell) => carry(cell, ours, theirs, streamId), 60 * SECONDS);
+      it.each(CELLS)('receives from Java Aeron: $name', (cell) => carry(cell, theirs, ours, streamId), 60 * SECONDS);
 
       const withLosses = variants(
         [UNICAST, ...MAIN_UDP_CELLS.filter((cell) => cell.name === MULTICAST)],

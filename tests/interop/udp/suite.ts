@@ -5,7 +5,7 @@ import { freePort } from '../../support/ports.ts';
 import { variants } from '../../support/variants.ts';
 import { connectClient, eventually, type InteropClient } from '../support/clients.ts';
 import { type DriverKind, type InteropDriver, startDriver } from '../support/drivers.ts';
-import { DETAIL_VERSIONS, REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { DETAIL_VERSIONS, JAVA_AERON_VERSIONS } from '../support/java-versions.ts';
 
 const STREAM_ID = 1001;
 const SECONDS = 1000;
@@ -82,10 +82,10 @@ const OLD_ROUTES = variants(
 const routesOf = (version: string): readonly Route[] =>
   DETAIL_VERSIONS.includes(version) ? ROUTES : ROUTES.filter(({ name }) => OLD_ROUTES.includes(name));
 
-const clientOf = (driver: DriverKind): InteropClient['kind'] => (driver === 'reference' ? 'reference' : 'node');
+const clientOf = (driver: DriverKind): InteropClient['kind'] => (driver === 'java' ? 'java' : 'node');
 
 export function describeUdp(publisherDriver: DriverKind, subscriberDriver: DriverKind): void {
-  describe.each(REFERENCE_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
+  describe.each(JAVA_AERON_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
     const drivers: InteropDriver[] = [];
     const clients: InteropClient[] = [];
     let streamId = STREAM_ID;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ArchiveClient } from '@aeron/archive';
 
 const API = join(__dirname, '..', '..', '..', 'api');
-/** Mechanism, tools and the classes of the reference are not in the table. The report of a new entry point is. */
+/** Mechanism, tools and Java Aeron's classes are not in the table. The report of a new entry point is. */
 const LEFT_OUT = /^(core|codecs|sbe|view|agent)\b|-(low-level|tool|testing|metrics)\./;
 const WAITS =
   /(?:\)|^(?:readonly )?\w+): (?:Promise<|Async\w+<|MessageIterator;|Polling;|Consumer;|Readable;|Writable;|\w+Stream_2<)/;

@@ -50,7 +50,7 @@ async function otherClient({ world }: SimulatedCluster, properties: Record<strin
   return Aeron.connect({ platform, aeronDirectoryName });
 }
 
-/** Sends as a client of the reference does, which has no secret. */
+/** Sends as a Java client does, which has no secret. */
 async function ingressOf(cluster: CounterCluster, aeron: Aeron) {
   const { id, leadershipTermId } = await cluster.awaitLeader();
   const channel = `aeron:udp?endpoint=node${id}:${9002 + 100 * id}|term-length=64k`;

@@ -246,7 +246,7 @@ it('a single member restores files while it runs, falls back to an older snapsho
       node.disk.delete('/data/cluster/recording.log');
       await cluster.until(() => hasReported(node, 'a damaged file was restored'));
 
-      // A file of the reference has no state copies. Here it names the service's older snapshot.
+      // A file of Java Aeron has no state copies. Here it names the service's older snapshot.
       await node.stop();
       const file = node.disk.copy('/data/cluster/recording.log');
       node.disk.restore({ ...file, data: file.data.slice().copyWithin(3 * 64, 64, 72) });

@@ -31,7 +31,7 @@ it('a second module with the same cluster id does not start beside the first @ni
     await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
   }));
 
-it("the reference's settings for its timer wheel are accepted, and reported once as ignored @nightly", () =>
+it("Java Aeron's settings for its timer wheel are accepted, and reported once as ignored @nightly", () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     const notices: string[] = [];

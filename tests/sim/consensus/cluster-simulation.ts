@@ -68,7 +68,7 @@ export class ClusterSimulation implements SimulatedRun {
       cutRate: random.pick([0, 0.005, 0.02]),
       healRate: random.pick([0.01, 0.05]),
       stallRate: random.pick([0, 0.005]),
-      controlRate: this.stage.referenceMemberIds.length > 0 ? 0 : random.pick([0, 0.005]),
+      controlRate: this.stage.javaMemberIds.length > 0 ? 0 : random.pick([0, 0.005]),
     };
     this.stage.isStormy = random.chance(0.3);
     this.stage.operationFailureRate = random.pick([0, 0, 0.1, 0.5]);
@@ -125,8 +125,8 @@ export class ClusterSimulation implements SimulatedRun {
    * members have joined it.
    */
   #maintain(): void {
-    const { disks, memberIds, random, referenceMemberIds } = this.stage;
-    if (referenceMemberIds.length > 0) {
+    const { disks, memberIds, random, javaMemberIds } = this.stage;
+    if (javaMemberIds.length > 0) {
       return;
     }
     for (const leader of random.chance(LEADERSHIP_TRANSFER_RATE) ? this.stage.leaders : []) {

@@ -52,8 +52,8 @@ export interface StageOptions {
   readonly settings?: Partial<ConsensusSettings>;
   /** False damages all members: their votes are not synced. */
   readonly syncsVotes?: boolean;
-  /** Members that behave like those of the reference implementation. */
-  readonly referenceMemberIds?: readonly number[];
+  /** Members that behave like Java members. */
+  readonly javaMemberIds?: readonly number[];
 }
 
 export class ClusterStage {
@@ -65,7 +65,7 @@ export class ClusterStage {
   readonly memberIds: readonly number[];
   readonly trace: string[] = [];
   readonly syncsVotes: boolean;
-  readonly referenceMemberIds: readonly number[];
+  readonly javaMemberIds: readonly number[];
   /** How often each state was entered, and what else happened. */
   readonly counts = new Map<string, number>();
   fingerprint = 0;
@@ -91,7 +91,7 @@ export class ClusterStage {
   /** Members with new disks that wait for the answers of the others, and since when. */
   readonly #probeStartsMs = new Map<number, number>();
 
-  constructor(seed: number, { memberCount, referenceMemberIds = [], settings = {}, syncsVotes = true }: StageOptions) {
+  constructor(seed: number, { memberCount, javaMemberIds = [], settings = {}, syncsVotes = true }: StageOptions) {
     this.random = new SeededRandom(seed);
     this.network = new MessageNetwork(this.random.fork());
     this.memberIds = Array.from({ length: memberCount }, (_, index) => index);
@@ -100,7 +100,7 @@ export class ClusterStage {
     this.#clocksMs = this.memberIds.map((memberId) => 1000 * memberId);
     this.checks = new ClusterChecks(this.disks);
     this.syncsVotes = syncsVotes;
-    this.referenceMemberIds = referenceMemberIds;
+    this.javaMemberIds = javaMemberIds;
     this.#settings = settings;
     this.#byMemberId = this.memberIds.map(() => undefined);
   }
@@ -295,7 +295,7 @@ export class ClusterStage {
         snapshots: [],
       }));
     const settings = { ...SETTINGS, ...this.#settings, memberIds: this.memberIds };
-    const plan = planRejoin(settings, { disks, waitedMs, leadershipTermId: -1, hasReferenceMember: false });
+    const plan = planRejoin(settings, { disks, waitedMs, leadershipTermId: -1, hasJavaMember: false });
     if (plan !== undefined) {
       const disk = this.disks[memberId] as MemberDisk;
       disk.isRejoining = plan.isRejoining;

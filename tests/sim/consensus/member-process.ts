@@ -9,10 +9,10 @@ import type { ControlAction, Input } from '@aeron/cluster/consensus/inputs';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
 import { planRecovery } from '@aeron/cluster/consensus/plan-recovery';
 import type { ClusterStage } from './cluster-stage.ts';
+import { JavaRules } from './java-rules.ts';
 import { ENTRY_LENGTH, type EntryContent, type LogEntry, type Operation } from './log-entry.ts';
 import type { MemberDisk } from './member-disk.ts';
 import type { LogImage, Publication } from './publication.ts';
-import { ReferenceRules } from './reference-rules.ts';
 import { EMPTY_REGISTER } from './register-service.ts';
 import { SimulatedService } from './simulated-service.ts';
 
@@ -67,8 +67,8 @@ export class MemberProcess {
     disk.truncateTerms(recovered.terms.at(-1)?.leadershipTermId ?? -1);
     const state = disk.snapshotAt(snapshots?.logPosition ?? -1)?.state ?? EMPTY_REGISTER;
     this.service = new SimulatedService(disk, recovered.commitPosition, state, stage.random.fork());
-    this.rules = stage.referenceMemberIds.includes(this.memberId)
-      ? new ReferenceRules(settings, recovered)
+    this.rules = stage.javaMemberIds.includes(this.memberId)
+      ? new JavaRules(settings, recovered)
       : createConsensusRules(settings, { ...recovered, isRejoining: disk.isRejoining });
   }
 
@@ -276,8 +276,8 @@ export class MemberProcess {
           disk.truncateTerms(truncateTermId);
           this.#stage.burnFuse(this, 'disk write');
         }
-        // One of the reference may have recorded entries that it has not confirmed, and then forget their term.
-        if (!this.#stage.referenceMemberIds.includes(memberId)) {
+        // A Java member may have recorded entries that it has not confirmed, and then forget their term.
+        if (!this.#stage.javaMemberIds.includes(memberId)) {
           this.#stage.checks.onTruncated(
             memberId,
             removed.filter(({ startPosition }) => startPosition < appliedPosition),

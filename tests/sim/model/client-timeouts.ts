@@ -42,7 +42,7 @@ export class ClientTimeouts {
   }
 
   /**
-   * The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a
+   * The driver checks heartbeats before it reads a command, as Java Aeron does. So a late close can count as a
    * timeout. A late request registers a client again that has timed out, and that client then times out a second time.
    */
   beforeDutyCycle(readPosition: number, nowNs: number): void {

@@ -15,7 +15,7 @@ import { shop, useEverything } from './workload.ts';
 const HOST = 'node0';
 const BACKUP = '/data/backup';
 const ALL: readonly Format[] = Object.values(FORMATS);
-const OF_REFERENCE = /^(archive\.catalog|\d+-\d+\.rec|(archive|cluster)-mark.*|recording\.log|node-state\.dat)$/;
+const OF_JAVA = /^(archive\.catalog|\d+-\d+\.rec|(archive|cluster)-mark.*|recording\.log|node-state\.dat)$/;
 /** The page says whose format header covers each of these. */
 const COVERED = /\/service-files\/0\/[^/]+\.seg\.dat$|\.part$|\/locks\/|\.rec\.next$/;
 
@@ -90,7 +90,7 @@ it('each file has a format header, and a newer one stops members and tools befor
       const format = ALL.find(({ fileName }) => fileName?.test(basename(path)));
       return format !== undefined && Buffer.from(platform.files.read(path)).indexOf(formatHeadersOf(format)) === 0;
     };
-    const own = node.disk.files().filter((path) => !OF_REFERENCE.test(basename(path)) && !COVERED.test(path));
+    const own = node.disk.files().filter((path) => !OF_JAVA.test(basename(path)) && !COVERED.test(path));
     expect(own).toEqual(expect.arrayContaining(['/data/archive/0.commit', `${BACKUP}/points/00000001.point`]));
     expect(own.filter((path) => !hasFormatHeader(path))).toEqual([]);
 

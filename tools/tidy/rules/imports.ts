@@ -17,7 +17,7 @@ const ENTRY_POINTS = new Set(
 const UPPER_LAYER = new Set(['services', 'typed', 'topics']);
 
 /**
- * Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included.
+ * Only launchers and test stages start a driver; all else of a package works with any driver, Java Aeron's included.
  */
 const LAUNCHER = /^packages\/[a-z]+\/src\/(bin|launcher|testing)\//;
 

@@ -31,7 +31,7 @@ export const settings: Rule = (files) => {
     rowsOf(file)
       .filter(({ key }) => !isRead(key, scopeOf(file.path)) && !EXEMPT.some((each) => each.key.test(key)))
       .map(({ key, node }): Finding => {
-        const message = `nothing reads the setting ${key}; remove it, or wrap it in ignored() if the reference has it`;
+        const message = `nothing reads the setting ${key}; remove it, or wrap it in ignored() if Java Aeron has it`;
         return { path: file.path, line: lineOf(file, node), rule: 'settings', message };
       }),
   );

@@ -32,6 +32,12 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\b(wiring|surroundings)\b/, 'dependencies'],
   [/\bfacts\b/, 'info, or details'],
   [/\b(callback|raw|plain) services?\b/, 'clustered service'],
+  [/\b(engine|hold|release) levels?\b/, 'feature level, which an operator can hold or finalize'],
+  [
+    // The golden bytes of tests/golden contain the text "a message of the reference".
+    /(?<!a message of |remove )\bthe reference\b(?![\s*/]+(pages?|ids?|counts?|to)\b)|\breference (implementation|peer|member|version)s?\b/,
+    'Java Aeron, or Aeron for its protocol, names and formats',
+  ],
   [
     /\b(holdings of|with holdings|topics\.holdings|consumer shares|new shares\b|pool (names|row))\b/,
     'quota, resource or usage',
@@ -58,7 +64,7 @@ const OTHER_MEANINGS = new Set([
   'Context', // what a handler of a typed service receives
   'QueryContext',
   'CallerContext',
-  'ServiceContext', // `Cluster.context()` of the reference
+  'ServiceContext', // `Cluster.context()` of Java Aeron
   'ThreadContext', // a thread, seen from inside
   'SimulatedThreadContext',
   'MessageParts',

@@ -19,7 +19,7 @@ export class Site {
   /** For data that is meant to last. */
   readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   readonly memory = newDirectory('everyday');
-  /** Those of our members or of the reference's, if the job has any. */
+  /** Those of our members or of Java Aeron's, if the job has any. */
   readonly clusterDirectories: string[] = [];
   readonly #programs: Program[] = [];
   readonly #clients: { close(): Promise<void> }[] = [];

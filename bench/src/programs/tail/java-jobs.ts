@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The jobs of the tail with the reference alone: its drivers, archive and members, and a Java program that calls. */
+/** The jobs of the tail with Java Aeron alone: its drivers, archive and members, and a Java program that calls. */
 import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Contender, ProgramArguments } from '../../contenders/contender.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Has a cluster take snapshots, as an operator does. It works with members of the reference too. */
+/** Has a cluster take snapshots, as an operator does. It works with Java members too. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
 

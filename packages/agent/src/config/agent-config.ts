@@ -67,7 +67,7 @@ export function memoryFlags(config: AgentConfig): number {
   );
 }
 
-// The settings of event logging. The last group has no counterpart in the reference.
+// The settings of event logging. The last group has no counterpart in Java Aeron.
 
 const isPowerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';
@@ -92,7 +92,7 @@ const selectionSettings = settingsTable(
   'Events',
 );
 
-/** Class names of the readers in all releases of the reference. */
+/** Class names of the readers in all releases of Java Aeron. */
 const READERS = {
   'io.aeron.agent.EventLogReaderAgent': 'default',
   'io.aeron.logging.CborLoggerReaderAgent': 'default',
@@ -119,7 +119,7 @@ const outputSettings = settingsTable(
     eventLogReader: text({
       property: 'aeron.event.log.reader.classname',
       default: 'default',
-      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. The reference's class names work, too. Or a module that exports `createEventSink`.",
+      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Java Aeron's class names work, too. Or a module that exports `createEventSink`.",
     }),
     eventLogRenderData: boolean({
       property: 'aeron.event.log.render.data',
@@ -149,7 +149,7 @@ const ownSettings = settingsTable(
       property: 'aeron.event.log.style',
       default: '1.53',
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
-      doc: 'Format of the lines: of the reference from 1.53 on, of the reference up to 1.52 (and of the C driver), or JSON, one document per line.',
+      doc: 'Format of the lines: of Java Aeron from 1.53 on, of Java Aeron up to 1.52 (and of the C driver), or JSON, one document per line.',
     }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
@@ -157,7 +157,7 @@ const ownSettings = settingsTable(
       doc: 'Modules that export `eventTables`, which define events of your own. Paths or URLs. Each table has its own property to select events.',
     }),
   },
-  'Beyond the reference',
+  'Our extensions',
 );
 
 export const agentSettings = joinSettings(selectionSettings, outputSettings, ownSettings);

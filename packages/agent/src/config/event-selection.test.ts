@@ -91,7 +91,7 @@ describe('settings of event logging', () => {
     expect(flags({ 'aeron.event.log.throw.exceptions': 'true' })).toBe(4);
   });
 
-  it("accept the class names of the reference's readers", () => {
+  it("accept the class names of Java Aeron's readers", () => {
     expect(readerOf('io.aeron.agent.EventLogReaderAgent')).toBe('default');
     expect(readerOf('io.aeron.logging.CollectingEventLogReaderAgent')).toBe('collecting');
     expect(readerOf('./mine.mjs')).toBe('./mine.mjs');

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses a selection of events: a comma-separated list of groups, names and ids, as in the reference. Each token is
+ * Parses a selection of events: a comma-separated list of groups, names and ids, as in Java Aeron. Each token is
  * tried as a group (`all`, for the driver also `admin`), then as a name, then as an id. The driver also accepts a mask
  * of the C driver, such as `0x1f`. Unknown tokens are reported and ignored.
  *

@@ -88,7 +88,7 @@ describe('a record', () => {
     ]);
   });
 
-  it('has the same bytes as that of the reference: shortest numbers, tags, an indefinite-length map, a flag', () => {
+  it('has the same bytes as that of Java Aeron: shortest numbers, tags, an indefinite-length map, a flag', () => {
     const memory = newMemory();
     const source = new EventSource(EVENT_TABLES[0] as EventTable, memory, { nanoTime: () => 1_000_000 });
     source.log('NAK_SENT', {
@@ -154,7 +154,7 @@ describe('a record', () => {
     expect(cleanup).toMatchObject({ isTruncated: true, fields: [] });
   });
 
-  it('of the reference is decoded, although it has two extra bytes for an address that is null', () => {
+  it('of Java Aeron is decoded, although it has two extra bytes for an address that is null', () => {
     const memory = newMemory();
     const values = { resolverName: 'r', durationNs: 9, name: 'h', isReResolution: false, address: null };
     new EventSource(EVENT_TABLES[0] as EventTable, memory, clock).log('NAME_RESOLUTION_RESOLVE', values as never);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decodes records in the format of the reference from 1.53 on: an array of time, type id, name, an indefinite-length
+ * Decodes records in Aeron's format from 1.53 on: an array of time, type id, name, an indefinite-length
  * map of fields, and a flag for truncation. Supports only the part of CBOR that such records use. All input is
  * validated, and a record with anything else is malformed.
  *
@@ -83,7 +83,7 @@ class CborInput {
     }
   }
 
-  /** Ignores up to two zero bytes at the end: the reference reserves two bytes too many for an address that is null. */
+  /** Ignores up to two zero bytes at the end: Java Aeron reserves two bytes too many for an address that is null. */
   expectEnd(): void {
     const rest = this.#buffer.subarray(this.#at, this.#remaining);
     if (rest.length > NULL_ADDRESS_EXCESS || rest.some((byte) => byte !== 0)) {

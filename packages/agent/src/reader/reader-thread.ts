@@ -14,7 +14,7 @@ import { EventLogReader } from './event-log-reader.ts';
 import { type LoadModule, loadEventTables } from './load-extensions.ts';
 import type { ReaderAnswer, ReaderConfig, ReaderRequest } from './reader-config.ts';
 
-/** Sleep time while events are enabled, as in the reference. */
+/** Sleep time while events are enabled, as in Java Aeron. */
 const REST_MS = 1;
 /** Sleep time while no event is enabled. It limits how long a control request waits. */
 const LONG_REST_MS = 100;

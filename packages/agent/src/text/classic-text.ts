@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats log lines as the reference up to 1.52 and the C driver do:
+ * Formats log lines as Java Aeron up to 1.52 and the C driver do:
  * `[12.345678900] DRIVER: RESEND [49/49]: sessionId=7 streamId=10 …`.
  */
 import {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats messages between clients and driver. Uses the reference's keys. A truncated message becomes `...`. Tokens are
+ * Formats messages between clients and driver. Uses Aeron's keys. A truncated message becomes `...`. Tokens are
  * never shown, and are not in the records either.
  *
  * @source aeron-driver/DriverAdminCommandBinaryRenderer

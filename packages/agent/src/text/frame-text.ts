@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats the first frame of a datagram. Uses the reference's keys. A frame that is shorter than its header becomes
+ * Formats the first frame of a datagram. Uses Aeron's keys. A frame that is shorter than its header becomes
  * `...`.
  *
  * @source aeron-driver/DriverProtocolBinaryRenderer

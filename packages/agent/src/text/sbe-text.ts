@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats the messages between an archive and its clients. Names and order are those of the reference, which leaves out
+ * Formats the messages between an archive and its clients. Names and order are those of Java Aeron, which leaves out
  * some fields. Credentials are blank in the records; only their length is shown.
  *
  * @source aeron-archive/ArchiveControlBinaryRenderer

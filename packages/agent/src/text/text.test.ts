@@ -61,7 +61,7 @@ function lines(table: EventTable, name: string, values: Record<string, unknown>)
 }
 
 describe('log lines', () => {
-  it('match the reference from 1.53 on, and up to 1.52', () => {
+  it('match Java Aeron from 1.53 on, and up to 1.52', () => {
     expect(
       lines(clusterEvents, 'ROLE_CHANGE', { memberId: 1, oldState: 'FOLLOWER', newState: 'LEADER', reason: '' }),
     ).toEqual([
@@ -204,7 +204,7 @@ describe('text of a command', () => {
 });
 
 describe('text of a frame', () => {
-  it("has the reference's field names", () => {
+  it("has Aeron's field names", () => {
     const buffer = AtomicBuffer.allocate(28);
     const nak = new NakFlyweight().wrap(buffer, 0);
     Object.assign(nak, { frameLength: 28, flags: 0, type: FrameType.NAK, sessionId: 1, streamId: 2, termId: 3 });

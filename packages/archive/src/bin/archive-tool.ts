@@ -89,7 +89,7 @@ void runProgram(
       return isFine === false ? EXIT_FAILURE : undefined;
     },
   },
-  // The reference's spelling.
+  // Java Aeron's spelling.
   process.argv.slice(2).map((argument) => (argument === '-checksum' ? '--checksum' : argument)),
 );
 

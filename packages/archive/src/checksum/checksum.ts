@@ -15,7 +15,7 @@ export type Checksum = (buffer: AtomicBuffer, offset: number, length: number) =>
 /** The name of a checksum in settings and tools. */
 export type ChecksumName = 'CRC-32' | 'CRC-32C';
 
-/** The class names that the reference's settings and tools use. */
+/** The class names that Java Aeron's settings and tools use. */
 export const CHECKSUM_ALIASES = {
   'io.aeron.archive.checksum.Crc32': 'CRC-32',
   'org.agrona.checksum.Crc32': 'CRC-32',

@@ -4,7 +4,7 @@
  * id, which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
  * and comes back with an old copy of its file is not taken for the one that replaced it. See ADR 103.
  *
- * The reference has a different checksum, which covers only the payload: see payload-checksums.ts.
+ * Java Aeron has a different checksum, which covers only the payload: see payload-checksums.ts.
  */
 import {
   DATA_HEADER_BLOCK_LENGTH,

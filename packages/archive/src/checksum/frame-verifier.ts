@@ -76,7 +76,7 @@ export class FrameVerifier {
       this.lastEpoch = epoch;
       return true;
     }
-    return hasReferenceChecksum(buffer, offset, frameLength);
+    return hasPayloadChecksum(buffer, offset, frameLength);
   }
 
   /**
@@ -106,7 +106,7 @@ export class FrameVerifier {
 }
 
 /** The setting `aeron.archive.record.checksum` and the tools put a payload checksum in place of the frame checksum. */
-function hasReferenceChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
+function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);
   return (
     !isPaddingFrame(buffer, offset) &&

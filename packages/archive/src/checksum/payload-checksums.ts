@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reference's checksum (`aeron.archive.record.checksum`). It covers the payload of a data frame up to the aligned
+ * Java Aeron's checksum (`aeron.archive.record.checksum`). It covers the payload of a data frame up to the aligned
  * end of the frame, and is stored in place of the session id, which a replay replaces anyway. Padding has none.
  * Protected recordings use the same field for a stronger checksum: see frame-checksums.ts.
  *

@@ -42,7 +42,7 @@ export interface AeronArchiveEvents {
 }
 
 /**
- * A client with one control session, as in the reference. It does not reconnect; `ArchiveClient` does.
+ * A client with one control session, as in Java Aeron. It does not reconnect; `ArchiveClient` does.
  *
  * @source aeron-archive/AeronArchive
  */

@@ -250,8 +250,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * Like `awaitRecorded`, until the data would survive a power failure of the archive's machine.
    * It starts a sync at once, which covers all that was recorded.
    *
-   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't tell: the
-   * reference's can't.
+   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't tell: a
+   * Java archive can't.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     return this.#publications.checked(

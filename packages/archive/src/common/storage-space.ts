@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state of an archive's disk, which it sends to all its clients. Archives of the reference don't send it. */
+/** The state of an archive's disk, which it sends to all its clients. Java archives don't send it. */
 export interface StorageSpace {
   /** Whether the disk is almost full. The archive then starts no recordings. */
   readonly isLow: boolean;

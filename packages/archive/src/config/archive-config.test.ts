@@ -42,7 +42,7 @@ describe('settings of the archive', () => {
     expect(resolve({ controlChannel }).replicationChannel).toBe(replicationChannel);
   });
 
-  it('take the names of the reference', () => {
+  it('take the names of Aeron', () => {
     const config = resolve(
       {},
       {

@@ -32,7 +32,7 @@ export const archiveSettings = joinSettings(
 );
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
  * well.
  */
 export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;

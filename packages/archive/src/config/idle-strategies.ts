@@ -17,9 +17,9 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * A yield in a dedicated thread is not a system call, so the reference's 20 yields are over in about 5 µs. One page
+ * A yield in a dedicated thread is not a system call, so Java Aeron's 20 yields are over in about 5 µs. One page
  * fault of a publisher takes longer, and the shortest park then delays its message by 50 µs. This many yields take
- * about as long as the reference's.
+ * about as long as Java Aeron's.
  */
 const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 

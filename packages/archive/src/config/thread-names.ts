@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Names of the archive's threads, as tools of the operating system and the reference's users know them. */
+/** Names of the archive's threads, as tools of the operating system and Java Aeron's users know them. */
 import type { ArchiveConfig } from './archive-config.ts';
 
 const CONDUCTOR = { classic: 'archive-conductor', new: 'aeron-ar-cnd' } as const;

@@ -12,7 +12,7 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 
 /**
- * The reference's default is false. Without it a publication over UDP is not connected as long as only the archive
+ * Java Aeron's default is false. Without it a publication over UDP is not connected as long as only the archive
  * reads it, and nothing gets recorded.
  */
 const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;

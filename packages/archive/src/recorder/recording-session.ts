@@ -236,7 +236,7 @@ export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /** The reference's payload checksum. It takes the place of the frame checksum in data frames. */
+  /** Java Aeron's payload checksum. It takes the place of the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
   /** Room for the longest write, since term memory must not be changed. */
   readonly copyBuffer: () => AtomicBuffer;
@@ -288,7 +288,7 @@ class SegmentWriter implements OpenSegment {
     }
     if (segmentOffset + length === segmentFileLength) {
       try {
-        this.#rollOver(); // as in the reference, an empty segment follows a full one
+        this.#rollOver(); // as in Java Aeron, an empty segment follows a full one
       } catch {
         // Only a further block needs the file. Its append tries again, and reports the error.
       }

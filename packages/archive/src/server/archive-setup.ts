@@ -40,7 +40,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
 
 // Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself.
 
-/** The names of the reference are accepted too. */
+/** Aeron's names are accepted too. */
 const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
   ['io.aeron.security.DefaultAuthenticatorSupplier', ALLOW_ALL_AUTHENTICATOR],
 ]);

@@ -33,7 +33,7 @@ export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 /** A change is forced to disk as the sync level says, at once, by `pollDurable`, or only along with another change. */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
-/** Offsets are int32 in the reference. */
+/** Offsets are int32 in Java Aeron. */
 const MAX_CAPACITY = 2 ** 31 - 1;
 
 const headerFlyweight = new CatalogHeaderFlyweight();

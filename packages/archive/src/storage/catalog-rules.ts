@@ -38,7 +38,7 @@ export function nextMark(
   if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
-  // Active from now on. Data that the reference recorded before counts as durable, as it does for the reference.
+  // Active from now on. Data that a Java archive recorded before counts as durable, as it does there.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
 }
 

@@ -214,7 +214,7 @@ describe('damage to a catalog', () => {
     }
   });
 
-  it('by an entry that was never completed leaves the others readable by the reference', () => {
+  it('by an entry that was never completed leaves the others readable by Java Aeron', () => {
     const catalog = open();
     catalog.add(RECORDING);
     catalog.close();

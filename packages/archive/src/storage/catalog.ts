@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The list of all recordings, in a file that the reference reads and writes as well. Each change reaches the file
+ * The list of all recordings, in a file that Java Aeron reads and writes as well. Each change reaches the file
  * before the method returns. If the file system fails, the method throws and nothing has changed. The one exception is
  * `stop`. Starts and stops never wait for the disk: see `pollDurable`.
  *
@@ -113,7 +113,7 @@ export class Catalog {
       this.problems = problems;
       this.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
       if (problems.some(({ recordingId }) => recordingId === undefined)) {
-        this.#rewrite(entries); // the reference reads no further than the first gap that damage has left
+        this.#rewrite(entries); // Java Aeron reads no further than the first gap that damage has left
       }
       for (const entry of this.#entries) {
         this.#put(entry);
@@ -247,13 +247,13 @@ export class Catalog {
     }
   }
 
-  /** The recovery mark of a recording. Undefined if only the reference's archive has written it. */
+  /** The recovery mark of a recording. Undefined if only the Java archive has written it. */
   recoveryMark(recordingId: number): RecoveryMark | undefined {
     const entry = this.#entryOf(recordingId);
     return entry && readRecoveryMark(this.#file.content, entry);
   }
 
-  /** Everything before it is on the disk. For a recording of the reference, that is taken for granted. */
+  /** Everything before it is on the disk. For a recording of a Java archive, that is taken for granted. */
   durablePosition(recordingId: number): number {
     const { startPosition = 0, stopPosition = 0 } = this.describe(recordingId) ?? {};
     return Math.max(startPosition, this.recoveryMark(recordingId)?.durablePosition ?? stopPosition);

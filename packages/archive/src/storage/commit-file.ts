@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commit file `<recordingId>.commit` of a protected recording. The reference ignores it.
+ * The commit file `<recordingId>.commit` of a protected recording. Java Aeron ignores it.
  *
  * ```
  * 0             64                   512      4096

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The owner of a recording is the last word of its source identity. The reference only copies and displays that text,
+ * The owner of a recording is the last word of its source identity. Java Aeron only copies and displays that text,
  * so the owner is written with the entry, and survives whatever either implementation does to the catalog. See ADR 224.
  */
 

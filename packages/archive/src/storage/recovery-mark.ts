@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The details that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that the
- * reference leaves unused:
+ * The details that recovery needs about a recording after a crash. They are kept in bytes of the catalog entry that
+ * Java Aeron leaves unused:
  *
  * ```
  * 12      16                 24       28           32
  * | check | durable position | boot   | generation |
  * ```
  *
- * The check also covers the ids of the request that extended the recording last. It does not match if the reference has
+ * The check also covers the ids of the request that extended the recording last. It does not match if Java Aeron has
  * extended the recording since, or if a power failure has left only one half of an entry. Then nothing is known to be
  * on the disk. For a protected recording, which has a generation, the check covers the whole entry.
  */
@@ -44,7 +44,7 @@ export function bootTag(bootId: string | undefined): number {
   return bytes.capacity === 0 ? 0 : crc32c(bytes, 0, bytes.capacity);
 }
 
-/** @returns undefined if there is none: only the reference has written the recording. A failed check gives boot 0. */
+/** @returns undefined if there is none: only Java Aeron has written the recording. A failed check gives boot 0. */
 export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry): RecoveryMark | undefined {
   const boot = content.getInt32(offset + BOOT_OFFSET);
   if (boot === 0) {

@@ -119,7 +119,7 @@ function restoreEntry(
     record.durablePosition > record.descriptor.startPosition &&
     !store.list().has(recordingId)
   ) {
-    return giveUp(catalog, recordingId, entry); // the reference has purged it, and compacted the catalog
+    return giveUp(catalog, recordingId, entry); // Java Aeron has purged it, and compacted the catalog
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withForeignChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was old, damaged, or changed by another implementation';
@@ -228,7 +228,7 @@ function* runsOf(
 }
 
 /**
- * A catalog entry fails its check after damage, and after the reference has changed it. A change counts only if the
+ * A catalog entry fails its check after damage, and after Java Aeron has changed it. A change counts only if the
  * segment files show it too.
  *
  * @returns the record with those changes of the entry that count.
@@ -290,7 +290,7 @@ function isExtended(
   return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
 }
 
-/** The reference may have truncated the recording first, so its frames may begin anywhere. */
+/** Java Aeron may have truncated the recording first, so its frames may begin anywhere. */
 function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
@@ -303,7 +303,7 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   return {
     ...record,
     descriptor: { ...entry, stopPosition, stopTimestamp },
-    durablePosition: stopPosition, // as the reference takes for granted
+    durablePosition: stopPosition, // as Java Aeron takes for granted
     spans: joinSpans(record.spans, verifiedEnd, []),
     damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
   };

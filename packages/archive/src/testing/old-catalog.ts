@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: a catalog as releases before 1.32 of the reference wrote it, made from one of today. */
+/** For tests: a catalog as releases before 1.32 of Java Aeron wrote it, made from one of today. */
 
 const HEADER_LENGTH = 32;
 const OLD_ENTRY_LENGTH = 1024;

@@ -111,7 +111,7 @@ export function localTime(epochMs: number): string {
   return `${year}-${month}-${day} ${hours}:${minutes}:${seconds}`;
 }
 
-// Messages as the reference's tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.
+// Messages as the Java tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.
 
 /** The fields that identify a message in the text. */
 export interface SbeTextRow {

@@ -15,7 +15,7 @@ import { type EntryInfo, readCatalog } from './catalog-view.ts';
 import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
-/** The largest int64, as the reference prints it. */
+/** The largest int64, as Java Aeron prints it. */
 const NO_LIMIT_TEXT = '9223372036854775807';
 
 /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `migrate`: converts the directory of an older archive, step by step, as the reference's ArchiveTool does. Segment
+ * `migrate`: converts the directory of an older archive, step by step, as the Java ArchiveTool does. Segment
  * files are only renamed.
  *
  * Each step first writes its renames to a journal. If it is interrupted, the next call completes it.
@@ -130,7 +130,7 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
   return renames;
 }
 
-/** @throws AeronError FILE_ACCESS for the empty journal of the reference, which does not say what is left to do. */
+/** @throws AeronError FILE_ACCESS for the empty journal of Java Aeron, which does not say what is left to do. */
 function readJournal({ platform }: ArchiveToolCall, journal: string): readonly Rename[] {
   const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
   try {

@@ -33,7 +33,7 @@ export interface ArchiveToolCall {
   readonly isForced: boolean;
 }
 
-/** The reason why a recording can't be used, in the words of the reference. */
+/** The reason why a recording can't be used, in Java Aeron's words. */
 export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
 }

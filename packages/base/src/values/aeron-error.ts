@@ -3,7 +3,7 @@
 
 import { widenTexts } from './widen-texts.ts';
 
-/** Severity, as in the reference. */
+/** Severity, as in Java Aeron. */
 export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
 
 /** One row per code: its default category and its meaning. */

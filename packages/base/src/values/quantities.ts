@@ -33,7 +33,7 @@ const DURATION_UNITS = [
   ['ns', 1],
 ] as const;
 
-/** The reference lacks these, so no text that we format has them. */
+/** Java Aeron lacks these, so no text that we format has them. */
 const LONG_DURATION_UNITS = [
   ['d', 86_400e9],
   ['h', 3600e9],

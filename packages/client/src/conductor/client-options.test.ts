@@ -8,7 +8,7 @@ function resolve(options: AeronOptions = {}, environment: Record<string, string>
 }
 
 describe('client options', () => {
-  it('have the defaults of the reference', () => {
+  it('have the defaults of Java Aeron', () => {
     const config = resolve();
     expect(config.aeronDirectory).toBe('/dev/shm/aeron-sim');
     expect(config.settings).toMatchObject({

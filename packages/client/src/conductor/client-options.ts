@@ -37,7 +37,7 @@ export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => voi
 export interface ClientDependencies {
   /**
    * Receives errors that do not occur during a call of the application. By default they are printed to standard error.
-   * Unlike the reference, the client never ends the process, not even when the driver is gone.
+   * Unlike Java Aeron, the client never ends the process, not even when the driver is gone.
    */
   readonly errorHandler?: ErrorHandler;
   /**

@@ -77,7 +77,7 @@ export const clientSettings = settingsTable(
     enableExperimentalFeatures: ignored(
       boolean({
         property: 'aeron.enable.experimental.features',
-        doc: 'Allows the experimental features of the reference.',
+        doc: 'Allows the experimental features of Java Aeron.',
       }),
       'no feature depends on it',
     ),

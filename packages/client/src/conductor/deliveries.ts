@@ -166,7 +166,7 @@ export class Deliveries {
       }
       return () => receipts.stateAt(position);
     }
-    // A driver of the reference only tells what it has sent. It outlives this client, and retransmits what is lost.
+    // A Java or C driver only tells what it has sent. It outlives this client, and retransmits what is lost.
     const { counters } = this.#conductor;
     const id = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_POSITION.typeId, originalRegistrationId);
     const isUnsent = (): boolean =>

@@ -8,7 +8,7 @@
 import {
   COMMANDS,
   type CommandName,
-  channelsWithReferenceUnits,
+  channelsWithAeronUnits,
   type Flyweight,
   type MessageLayout,
   NULL_VALUE,
@@ -82,7 +82,7 @@ export class DriverProxy {
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
     const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
-    const values = channelsWithReferenceUnits(fields) as Readonly<Record<string, unknown>>;
+    const values = channelsWithAeronUnits(fields) as Readonly<Record<string, unknown>>;
     const length = row.layout.minLength + SPARE_LENGTH + variableLength(values);
     const command = new row.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);
     const correlationId = row.reply === 'none' ? NULL_VALUE : this.#ring.nextCorrelationId();

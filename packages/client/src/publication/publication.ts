@@ -261,7 +261,7 @@ export abstract class Publication {
    * @returns the stream position after the message, or a negative result: NOT_CONNECTED, BACK_PRESSURED, ADMIN_ACTION,
    * CLOSED or MAX_POSITION_EXCEEDED. `isRetryable` tells whether the same offer can succeed later.
    * @throws AeronError INVALID_ARGUMENT for a range outside its buffer, and for a message longer than
-   * `maxMessageLength`. As in the reference, these checks only happen when flow control allows to publish; parts are
+   * `maxMessageLength`. As in Java Aeron, these checks only happen when flow control allows to publish; parts are
    * always checked.
    */
   offer(message: MessageBytes, supplier?: ReservedValueSupplier): number;

@@ -154,7 +154,7 @@ export const clusterBackupSettings = settingsTable(
     initialReplayStart: choice(['BEGINNING', 'LATEST_SNAPSHOT'], {
       property: 'cluster.backup.initial.replay.start',
       default: 'BEGINNING',
-      doc: 'Where the log of a new backup begins. The property has no aeron prefix, as in the reference.',
+      doc: 'Where the log of a new backup begins. The property has no aeron prefix, as in Java Aeron.',
     }),
     intervalNs: duration({
       property: 'aeron.cluster.backup.interval',

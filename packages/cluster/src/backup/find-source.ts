@@ -23,7 +23,7 @@ export interface BackupSource {
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
   readonly configuration: MemberConfiguration;
-  /** A member of the reference sends none. */
+  /** A Java member sends none. */
   readonly origin: BackupOriginFields | undefined;
 }
 
@@ -83,7 +83,7 @@ export function* askMember(
   if (member === undefined) {
     throw new AeronError('CLUSTER', `the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`);
   }
-  // A member of the reference sends no configuration, because its members never change, and all of them vote.
+  // A Java member sends no configuration, because its members never change, and all of them vote.
   return {
     endpoint,
     member,

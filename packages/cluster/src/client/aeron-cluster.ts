@@ -238,7 +238,7 @@ export class AeronCluster {
 
   /**
    * Like `offer`, for a message that only reads. The leader gives it to `onQuery` of the service, and the log does not
-   * grow. Where that is not possible, as in a cluster of the reference, it is an ordinary message. It is linearizable
+   * grow. Where that is not possible, as in a Java cluster, it is an ordinary message. It is linearizable
    * either way.
    */
   offerQuery(message: MessageBytes | MessageParts): number;

@@ -194,7 +194,7 @@ export class AsyncConnect {
         // A member of another incarnation would have sent the client on.
         known.onOwnMemberHeard(member.ingress.endpoint);
       }
-      // A leader of the reference knows no readers, and opens an ordinary session.
+      // A Java leader knows no readers, and opens an ordinary session.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readsStandby) {
         const text = 'the member is no standby, or its service has no onStandbyQuery';

@@ -8,7 +8,7 @@ import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 /** Hosts at which client and member find each other only if they share a machine. */
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
-/** The default of the reference. */
+/** Java Aeron's default. */
 const EGRESS_STREAM_ID = 102;
 
 /** The channels between client and cluster. */

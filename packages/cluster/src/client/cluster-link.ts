@@ -266,7 +266,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 /**
  * The reason why the last session was lost.
  *
- * - `CLUSTER_RESTARTED`: the leader has started since then. A leader of the reference does not tell that, and gives
+ * - `CLUSTER_RESTARTED`: the leader has started since then. A Java leader does not tell that, and gives
  *   `LEADER_CHANGED`.
  * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
  * - `CONNECTION_LOST`: the leader is the same. The network has failed, or this process was silent for too long.

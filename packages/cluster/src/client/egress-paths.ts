@@ -44,7 +44,7 @@ export class EgressPaths {
     }
   }
 
-  /** A media driver of the reference refuses these destinations. The members then call the egress endpoint. */
+  /** A Java or C media driver refuses these destinations. The members then call the egress endpoint. */
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
     if (!isUnsupported && !this.#subscription.isClosed) {

@@ -126,7 +126,7 @@ export class KnownCluster {
     }
   }
 
-  /** A leader of the reference names no members when it opens a session. Then the last ones stay. */
+  /** A Java leader names no members when it opens a session. Then the last ones stay. */
   learnMembers(introduction: string): void {
     const endpoints = [...parseEndpoints(introduction).values()];
     this.#learnt = endpoints.length > 0 ? endpoints : this.#learnt;

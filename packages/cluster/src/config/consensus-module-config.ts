@@ -36,7 +36,7 @@ export const consensusModuleSettings = joinSettings(
 );
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
  * well.
  */
 export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusModuleSettings>;
@@ -63,7 +63,7 @@ export interface DerivedModuleSettings {
   /** 60 s unless it is set. */
   readonly startupCanvassTimeoutNs: number;
   /**
-   * Replaces the startup timeout for a member that has a log and no reference peers. It is shorter only if neither
+   * Replaces the startup timeout for a member that has a log and no Java peers. It is shorter only if neither
    * timeout is set.
    */
   readonly restartCanvassTimeoutNs: number;
@@ -83,8 +83,8 @@ export type ConsensusModuleConfig = Omit<
 /** The log continues where its recording ends, so only the module can know these. */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
 
-const REFERENCE_HEARTBEAT_TIMEOUT_NS = 10e9;
-const REFERENCE_CANVASS_TIMEOUT_NS = 60e9;
+const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
+const JAVA_CANVASS_TIMEOUT_NS = 60e9;
 const SHORTEST_TIMEOUT_NS = 1.5e9;
 const SHORTEST_TIMEOUT_INTERVALS = 7.5;
 
@@ -143,7 +143,7 @@ export function resolveConsensusModuleConfig(
   });
 }
 
-/** A timeout that is set has the reference's meaning. Only the defaults are shorter among our own members. */
+/** A timeout that is set has Aeron's meaning. Only the defaults are shorter among our own members. */
 function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   const {
     leaderHeartbeatIntervalNs,
@@ -152,10 +152,10 @@ function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   } = settings;
   const shortestNs = Math.max(SHORTEST_TIMEOUT_NS, SHORTEST_TIMEOUT_INTERVALS * leaderHeartbeatIntervalNs);
   return {
-    leaderHeartbeatTimeoutNs: heartbeatNs ?? REFERENCE_HEARTBEAT_TIMEOUT_NS,
+    leaderHeartbeatTimeoutNs: heartbeatNs ?? JAVA_HEARTBEAT_TIMEOUT_NS,
     shortestLeaderTimeoutNs: heartbeatNs ?? shortestNs,
-    startupCanvassTimeoutNs: canvassNs ?? REFERENCE_CANVASS_TIMEOUT_NS,
-    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * shortestNs : REFERENCE_CANVASS_TIMEOUT_NS),
+    startupCanvassTimeoutNs: canvassNs ?? JAVA_CANVASS_TIMEOUT_NS,
+    restartCanvassTimeoutNs: canvassNs ?? (heartbeatNs === undefined ? 2 * shortestNs : JAVA_CANVASS_TIMEOUT_NS),
   };
 }
 

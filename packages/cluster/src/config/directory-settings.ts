@@ -87,7 +87,7 @@ export const directorySettings = settingsTable(
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as the reference does, which can change confirmed results.',
+      doc: 'Whether a member refuses peers and log entries of another minor version, unless it has a validator. With false it applies them, as Java Aeron does, which can change confirmed results.',
     }),
     appVersionValidatorModule: text({
       property: 'aeron.cluster.app.version.validator',

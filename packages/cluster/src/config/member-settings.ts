@@ -69,7 +69,7 @@ export const electionSettings = settingsTable(
   'Elections',
 );
 
-// Settings rows of a member: leadership transfer, retention and disk replacement. The reference has none of them.
+// Settings rows of a member: leadership transfer, retention and disk replacement. Java Aeron has none of them.
 
 export const operatingSettings = settingsTable(
   {

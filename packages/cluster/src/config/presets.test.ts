@@ -9,13 +9,13 @@ import { consensusModuleSettings } from './consensus-module-config.ts';
 
 const TABLES: readonly SettingsTable[] = [driverSettings, archiveSettings, consensusModuleSettings, containerSettings];
 
-function referencePreset(folder: string): Record<string, string> {
-  const path = join(__dirname, '..', '..', '..', folder, 'presets', 'reference.properties');
+function javaPreset(folder: string): Record<string, string> {
+  const path = join(__dirname, '..', '..', '..', folder, 'presets', 'java.properties');
   return parseProperties(readFileSync(path, 'utf8'), path);
 }
 
-describe('the preset reference.properties', () => {
-  const properties = referencePreset('cluster');
+describe('the preset java.properties', () => {
+  const properties = javaPreset('cluster');
 
   it('has valid values of existing settings', () => {
     const known = TABLES.flatMap(({ rows }) => Object.values(rows).map(({ property }) => property));
@@ -26,7 +26,7 @@ describe('the preset reference.properties', () => {
   });
 
   it('includes those of archive and driver', () => {
-    expect(properties).toMatchObject(referencePreset('archive'));
-    expect(referencePreset('archive')).toMatchObject(referencePreset('driver'));
+    expect(properties).toMatchObject(javaPreset('archive'));
+    expect(javaPreset('archive')).toMatchObject(javaPreset('driver'));
   });
 });

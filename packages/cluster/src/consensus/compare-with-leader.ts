@@ -86,7 +86,7 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
 }
 
 /**
- * A leader of the reference implementation also names terms that it does not have, as empty ones. If such a term would
+ * A Java leader also names terms that it does not have, as empty ones. If such a term would
  * begin after the cut, it goes too.
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {

@@ -6,7 +6,7 @@ import type { Input } from './inputs.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import type { CanvassPosition, MemberMessage, NewLeadershipTerm, RequestVote } from './messages.ts';
 
-const REFERENCE_VERSION = 0x10000;
+const JAVA_PROTOCOL_VERSION = 0x10000;
 const OWN_VERSION = 0x10001;
 const LOG_POSITION = 960;
 
@@ -189,10 +189,10 @@ describe('a vote', () => {
   });
 });
 
-describe('with members of the reference implementation, the member', () => {
+describe('with Java members, the member', () => {
   it('leads as soon as their logs are equal; they store a term only after they have joined it', () => {
-    const ofReference = new LoneMember().winElection(REFERENCE_VERSION).step({ type: 'tick' });
-    expect(ofReference.rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
+    const ofJava = new LoneMember().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
+    expect(ofJava.rules.electionState).not.toBe('LEADER_LOG_REPLICATION');
     const ofThis = new LoneMember().winElection(OWN_VERSION).step({ type: 'tick' });
     expect(ofThis.rules.electionState).toBe('LEADER_LOG_REPLICATION');
     ofThis.step({
@@ -206,10 +206,10 @@ describe('with members of the reference implementation, the member', () => {
   });
 
   it('answers about the last term of their own log, also if it does not have that term', () => {
-    const member = new LoneMember().winElection(REFERENCE_VERSION);
+    const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
     member.saidTo(1);
     const log = { logLeadershipTermId: 1, logPosition: 640 };
-    member.step(canvass({ ...log, protocolVersion: REFERENCE_VERSION }));
+    member.step(canvass({ ...log, protocolVersion: JAVA_PROTOCOL_VERSION }));
     const next = { nextLeadershipTermId: 2, nextTermBaseLogPosition: 320, nextLogPosition: LOG_POSITION };
     expect(member.saidTo(1)).toMatchObject([{ type: 'NewLeadershipTerm', logLeadershipTermId: 1, ...next }]);
     member.step(canvass({ ...log, protocolVersion: OWN_VERSION }));
@@ -217,7 +217,7 @@ describe('with members of the reference implementation, the member', () => {
   });
 
   it('stores none of their empty terms, because those may be fillers', () => {
-    const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromReference: true };
+    const leader = { ...newLeadershipTerm, leadershipTermId: 4, isFromJava: true };
     const member = new LoneMember().step({ ...leader, nextLogPosition: LOG_POSITION });
     expect(member.effects.at(-1)).toMatchObject({ message: { type: 'CanvassPosition', logLeadershipTermId: 3 } });
     member.step({ ...leader, logLeadershipTermId: 3, nextLeadershipTermId: 4 });
@@ -225,7 +225,7 @@ describe('with members of the reference implementation, the member', () => {
   });
 
   it('reports no position in the term of such a leader before it has joined the log', () => {
-    const member = new LoneMember().step(canvass({ protocolVersion: REFERENCE_VERSION })).step(newLeadershipTerm);
+    const member = new LoneMember().step(canvass({ protocolVersion: JAVA_PROTOCOL_VERSION })).step(newLeadershipTerm);
     const reported = (): MemberMessage[] => member.saidTo(1).filter(({ type }) => type === 'AppendPosition');
     expect(reported()).toMatchObject([{ leadershipTermId: 2, logPosition: LOG_POSITION }]);
     member.step({ type: 'logJoined' });
@@ -248,7 +248,7 @@ it('does not count what a member had on a disk that it has lost', () => {
 });
 
 it('uses progress that was reported before it had a use for it', () => {
-  const member = new LoneMember().winElection(REFERENCE_VERSION).step({ type: 'tick' });
+  const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION).step({ type: 'tick' });
   expect(member.rules.electionState).toBe('LEADER_READY');
   const recordedPosition = LOG_POSITION + 96;
   member.step({ type: 'logProgress', recordedPosition, polledPosition: 0 });
@@ -272,7 +272,7 @@ it('waits longer after each failure in a row', () => {
 });
 
 it('takes a suspension back that was not committed', () => {
-  const member = new LoneMember().winElection(REFERENCE_VERSION);
+  const member = new LoneMember().winElection(JAVA_PROTOCOL_VERSION);
   for (let count = 0; count < 5; count++) {
     member.step({ type: 'tick' }, 300);
   }
@@ -314,7 +314,7 @@ it('keeps the sessions if it is elected while it catches up after a restart', ()
   expect(member.rules.electionState).toBe('FOLLOWER_CATCHUP');
   member
     .step({ type: 'tick' }, SETTINGS.leaderHeartbeatTimeoutMs)
-    .winElection(REFERENCE_VERSION)
+    .winElection(JAVA_PROTOCOL_VERSION)
     .step({ type: 'tick' });
   expect(member.effects).toContainEqual(expect.objectContaining({ type: 'joinLogAsLeader', isStartup: false }));
 });
@@ -375,13 +375,13 @@ describe('a returning member', () => {
 });
 
 it.each([
-  { when: 'normally', gapsMs: [200], isFromReference: false, expectedMs: 1500 },
-  { when: 'after late heartbeats', gapsMs: [1000, 200], isFromReference: false, expectedMs: 3000 },
-  { when: 'long after them', gapsMs: [1000, ...Array(200).fill(200)], isFromReference: false, expectedMs: 1500 },
-  { when: 'if it is of the reference', gapsMs: [200], isFromReference: true, expectedMs: 10_000 },
-])('gives up a silent leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromReference }) => {
+  { when: 'normally', gapsMs: [200], isFromJava: false, expectedMs: 1500 },
+  { when: 'after late heartbeats', gapsMs: [1000, 200], isFromJava: false, expectedMs: 3000 },
+  { when: 'long after them', gapsMs: [1000, ...Array(200).fill(200)], isFromJava: false, expectedMs: 1500 },
+  { when: 'if it is a Java member', gapsMs: [200], isFromJava: true, expectedMs: 10_000 },
+])('gives up a silent leader after $expectedMs ms $when', ({ expectedMs, gapsMs, isFromJava }) => {
   const member = new LoneMember(RECOVERED, { ...SETTINGS, shortestLeaderTimeoutMs: 1500 });
-  member.step({ ...newLeadershipTerm, isFromReference }).step({ type: 'logJoined' });
+  member.step({ ...newLeadershipTerm, isFromJava }).step({ type: 'logJoined' });
   for (const gapMs of gapsMs) {
     member.step(newLeadershipTerm, gapMs);
   }

@@ -22,6 +22,7 @@ import {
 } from './follower-states.ts';
 import { FOLLOWING } from './following.ts';
 import type { Input, LogProgress } from './inputs.ts';
+import { identifyPeer } from './java-peers.ts';
 import { problemOf } from './leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './leader-states.ts';
 import { followerDisks, followersInStep, leadershipTransferRules } from './leadership-transfer.ts';
@@ -30,7 +31,6 @@ import { Member } from './member.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 import { moduleRules } from './module-rules.ts';
-import { identifyPeer } from './reference-peers.ts';
 import type { Follower, Leader } from './roles.ts';
 import type { Handlers, StateRules } from './state-rules.ts';
 import type { ElectionState, ModuleState, Role } from './states.ts';

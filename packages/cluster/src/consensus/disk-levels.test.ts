@@ -32,7 +32,7 @@ it.each([
   const settings = { memberIds: [0, 1, 2], electionTimeoutMs: 1, leaderHeartbeatTimeoutMs: 1 };
   const disk = { logLeadershipTermId: 0, candidateTermId: 0, hasLostData: false, isRejoining: false };
   const disks = otherPositions.map((logPosition) => ({ ...disk, logPosition, logStartPosition: 0, snapshots: [] }));
-  const probeResult = { disks, waitedMs: 0, leadershipTermId: 0, hasReferenceMember: false };
+  const probeResult = { disks, waitedMs: 0, leadershipTermId: 0, hasJavaMember: false };
   const logEnd = { logLeadershipTermId: 0, logPosition: endPosition };
   const plan = { isRejoining: false, candidateTermId: 0, logPosition: 100 };
   const own = { kind: 'OUTDATED', logEnd, commitPosition: endPosition } as const;

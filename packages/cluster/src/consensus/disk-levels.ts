@@ -10,7 +10,7 @@ export const DISK_EXHAUSTED = 2;
 export type DiskLevel = typeof DISK_OK | typeof DISK_LOW | typeof DISK_EXHAUSTED;
 
 /**
- * A level enters the log as a timer event with one of these ids, which every member and tool of the reference can read.
+ * A level enters the log as a timer event with one of these ids, which every Java member and tool can read.
  * Only a service with typed calls gets them, and its own timers have other ids.
  */
 export const DISK_LEVEL_TIMER_IDS: readonly [number, number, number] = [-100, -101, -102];

@@ -5,13 +5,13 @@
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
+import { skipFiller, withoutSkipped } from './java-peers.ts';
 import { defersToOthers } from './leader-progress.ts';
 import { announceTransfer, defersToTransferee, statusIntervalMs, transfereeId } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import { type CanvassPosition, type NewLeadershipTerm, NULL_VALUE, type RequestVote, type Vote } from './messages.ts';
 import type { Peer } from './peers.ts';
 import { compareLogs, type LogEnd } from './quorum.ts';
-import { skipFiller, withoutSkipped } from './reference-peers.ts';
 import { Follower } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
@@ -156,7 +156,7 @@ function canCampaign(member: Member): boolean {
 
 function firstCanvassMs({ log, peers, settings }: Member): number {
   const { startupCanvassTimeoutMs, restartCanvassTimeoutMs = startupCanvassTimeoutMs } = settings;
-  return log.appendPosition > 0 && !peers.hasReference ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
+  return log.appendPosition > 0 && !peers.hasJava ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
 }
 
 /** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
@@ -206,7 +206,7 @@ function onVote(member: Member, message: Vote): void {
   if (!isForThis) {
     return;
   }
-  // Members of the reference implementation refuse a repeated request, also if they have agreed to the first.
+  // Java members refuse a repeated request, also if they have agreed to the first.
   peer.vote = peer.vote === true || message.vote;
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
@@ -294,11 +294,11 @@ function earliestTerm({ electionState, log, votes }: Member): number {
 
 /**
  * The member has promised not to follow this leader, so it can return only in a later term. A refused vote tells our
- * members that term. The reference reacts only to a candidate.
+ * members that term. Java Aeron reacts only to a candidate.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;
-  if (!peers.get(leaderMemberId).isReference) {
+  if (!peers.get(leaderMemberId).isJava) {
     const ids = { candidateMemberId: memberId, followerMemberId: memberId };
     member.sendToAll({ type: 'Vote', candidateTermId: earliestTerm(member), ...log.end, ...ids, vote: false });
   } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {

@@ -29,10 +29,10 @@ export class FailureDetector {
   get timeoutMs(): number {
     const { leaderHeartbeatTimeoutMs: longestMs, shortestLeaderTimeoutMs = longestMs } = this.#settings;
     const neededMs = TIMEOUT_PER_DELAY * Math.max(this.#delayMs, this.#earlierDelayMs);
-    return this.#peers.hasReference ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
+    return this.#peers.hasJava ? longestMs : Math.min(longestMs, Math.max(shortestLeaderTimeoutMs, neededMs));
   }
 
-  /** Whether the short timeouts apply: the member has had a leader, and need not keep the reference's timing. */
+  /** Whether the short timeouts apply: the member has had a leader, and need not keep Java Aeron's timing. */
   get isQuickFailover(): boolean {
     return this.#heardTermId !== undefined && this.timeoutMs < this.#settings.leaderHeartbeatTimeoutMs;
   }

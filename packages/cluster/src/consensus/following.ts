@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules for all follower states: the member reports its log position, and watches the leader's heartbeats. */
+
+import { joinMixedBallot, termToReport } from './java-peers.ts';
 import { isFinishingTerm } from './leadership-transfer.ts';
 import type { Member } from './member.ts';
 import {
@@ -12,7 +14,6 @@ import {
   type LeadershipTransfer,
   type NewLeadershipTerm,
 } from './messages.ts';
-import { joinMixedBallot, termToReport } from './reference-peers.ts';
 import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
 

@@ -52,8 +52,8 @@ function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Me
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
   }
-  // The reference does not sync by default, so its speed says nothing about the disks.
-  if (asLeader.diskRace.isLost && !peers.hasReference && !backoff.isLastResort(nowMs)) {
+  // Java Aeron does not sync by default, so its speed says nothing about the disks.
+  if (asLeader.diskRace.isLost && !peers.hasJava && !backoff.isLastResort(nowMs)) {
     return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
   }
   const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;
@@ -144,7 +144,7 @@ function stallReason(member: Member): string {
 
 /**
  * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
- * how long the snapshot should take. Those of the reference don't report it.
+ * how long the snapshot should take. Java members don't report it.
  */
 function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
   const isAllCommitted =
@@ -153,7 +153,7 @@ function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }:
     return false;
   }
   const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
-    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
+    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isJava;
   return asLeader.voters.filter(isDone).length >= voters.quorum;
 }
 

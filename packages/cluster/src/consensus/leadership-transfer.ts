@@ -201,7 +201,7 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
 }
 
 /**
- * Degraded members are the last choice. Reference members are the second choice, because they ignore a
+ * Degraded members are the last choice. Java members are the second choice, because they ignore a
  * LeadershipTransfer.
  */
 function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
@@ -210,7 +210,7 @@ function candidates(member: Member, { transfereeId }: TransferLeadership): Progr
     (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
   );
   const healthy = active.filter(({ isDegraded }) => !isDegraded);
-  const own = healthy.filter(({ memberId }) => !peers.get(memberId).isReference);
+  const own = healthy.filter(({ memberId }) => !peers.get(memberId).isJava);
   return [own, healthy].find(({ length }) => length > 0) ?? active;
 }
 

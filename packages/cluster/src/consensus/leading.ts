@@ -6,6 +6,7 @@
  */
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
+import { countsForQuorum, joinMixedBallot, termsToName } from './java-peers.ts';
 import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import {
@@ -24,7 +25,6 @@ import {
 import { announceTermination } from './module-rules.ts';
 import type { Peer } from './peers.ts';
 import { quorumPosition } from './quorum.ts';
-import { countsForQuorum, joinMixedBallot, termsToName } from './reference-peers.ts';
 import type { Progress } from './roles.ts';
 import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
 import type { StateRules } from './state-rules.ts';
@@ -217,7 +217,7 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
     stopCatchup(member, follower);
     member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });
-  } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isReference) {
+  } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isJava) {
     stopCatchup(member, follower); // it has merged with the live log
   }
 }

@@ -11,7 +11,7 @@ export interface ConsensusSettings {
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
   readonly startupCanvassTimeoutMs: number;
-  /** Replaces the startup timeout if the member has a log, and knows of no reference peer. */
+  /** Replaces the startup timeout if the member has a log, and knows of no Java peer. */
   readonly restartCanvassTimeoutMs?: number;
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;

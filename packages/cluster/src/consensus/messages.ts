@@ -12,7 +12,7 @@ export const APPEND_POSITION_CATCHUP = 1;
 
 /**
  * Flag of an AppendPosition: the member has the log before the term, and the term, but doesn't read its live log yet.
- * The reference ignores it.
+ * Java Aeron ignores it.
  */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
@@ -87,7 +87,7 @@ export interface NewLeadershipTerm {
   readonly appVersion: number;
   readonly isStartup: boolean;
   /** Not on the wire. The receiving adapter sets it if the message has no cluster trailer. */
-  readonly isFromReference?: boolean;
+  readonly isFromJava?: boolean;
 }
 
 /** "My archive has recorded the log of this term up to here." */
@@ -106,7 +106,7 @@ export interface CommitPosition {
   readonly logPosition: number;
   readonly leaderMemberId: number;
   /** See `NewLeadershipTerm`. */
-  readonly isFromReference?: boolean;
+  readonly isFromJava?: boolean;
 }
 
 /** "Replay the log to me, from this position." */
@@ -139,7 +139,7 @@ export interface TerminationAck {
   readonly memberId: number;
 }
 
-/** "My term ends here, and this member campaigns next." The reference ignores it. */
+/** "My term ends here, and this member campaigns next." Java Aeron ignores it. */
 export interface LeadershipTransfer {
   readonly type: 'LeadershipTransfer';
   readonly leadershipTermId: number;
@@ -148,7 +148,7 @@ export interface LeadershipTransfer {
   readonly transfereeMemberId: number;
 }
 
-/** "What do you have on your disk?" The reference does not answer. */
+/** "What do you have on your disk?" Java Aeron does not answer. */
 export interface DiskQuery {
   readonly type: 'DiskQuery';
   /** A member that has no room to follow the log can tell the leader only in this way. */
@@ -181,7 +181,7 @@ export interface DiskReport {
   /** See `IncarnationOrigin`. 0 and none if the sender has no origin. */
   readonly sourceId: number;
   readonly initialMembers: readonly { readonly diskId: number }[];
-  readonly hasReferencePeer: boolean;
+  readonly hasJavaPeer: boolean;
   /** Complete sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];
 }
@@ -195,7 +195,7 @@ export interface ReportedSnapshot {
   readonly serviceId: number;
 }
 
-/** "Do you still follow me?", and the answer "Yes". The reference does not answer. */
+/** "Do you still follow me?", and the answer "Yes". Java Aeron does not answer. */
 export interface ReadMessage {
   readonly type: 'ReadHeartbeat' | 'ReadHeartbeatAck';
   readonly leadershipTermId: number;

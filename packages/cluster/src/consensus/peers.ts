@@ -9,8 +9,8 @@ export class Peer {
   log: LogEnd | undefined;
   /** End of its log, as last reported in any election since this member started. */
   lastLog: LogEnd | undefined;
-  /** Whether it is known to run the reference implementation. See consensus/reference-peers.ts. */
-  isReference = false;
+  /** Whether it is known to run Java Aeron. See consensus/java-peers.ts. */
+  isJava = false;
   /** Its answer to this member's candidacy. */
   vote: boolean | undefined;
   lastHeardMs = Number.NEGATIVE_INFINITY;
@@ -32,8 +32,8 @@ export class Peers {
     this.#byId = new Map(this.all.map((peer) => [peer.memberId, peer]));
   }
 
-  get hasReference(): boolean {
-    return this.all.some(({ isReference }) => isReference);
+  get hasJava(): boolean {
+    return this.all.some(({ isJava }) => isJava);
   }
 
   get(memberId: number): Peer {

@@ -69,7 +69,7 @@ export interface DiskInfo {
   readonly commitPosition: number;
   readonly repairCause?: RepairCause | undefined;
   readonly lostSnapshotPosition?: number | undefined;
-  /** The files have come from the reference or from a backup, and no member of ours has run on them. */
+  /** The files have come from Java Aeron or from a backup, and no member of ours has run on them. */
   readonly isImported: boolean;
   /** Undefined if the archive does not have it. Before the first term, the log is empty. */
   readonly log: LogExtent | undefined;
@@ -102,7 +102,7 @@ export interface Verdict {
 }
 
 /**
- * Frames of the reference have no checksum. A term with a flipped bit must not become the term of the whole cluster.
+ * Frames of Java Aeron have no checksum. A term with a flipped bit must not become the term of the whole cluster.
  */
 const MAX_UNSTORED_TERMS = 1024;
 
@@ -175,7 +175,7 @@ export function judgeDisk(info: DiskInfo): Verdict {
   assert(false, 'the last row always applies');
 }
 
-/** Backups and members of the reference copy the log before they store its terms. They store no commit position. */
+/** Backups and Java members copy the log before they store its terms. They store no commit position. */
 function otherTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
     const distance = logged.leadershipTermId - stored.leadershipTermId;

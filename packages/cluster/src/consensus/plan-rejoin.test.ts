@@ -22,10 +22,10 @@ const PEER: PeerDisk = {
 const end = (logLeadershipTermId: number, logPosition: number) => ({ logLeadershipTermId, logPosition });
 
 describe('the snapshots to install', () => {
-  const plan = (peerCount: number, own: Partial<OwnDisk>, hasReferenceMember = false) =>
+  const plan = (peerCount: number, own: Partial<OwnDisk>, hasJavaMember = false) =>
     planRejoin(
       SETTINGS,
-      { disks: Array(peerCount).fill(PEER), waitedMs: 0, leadershipTermId: -1, hasReferenceMember },
+      { disks: Array(peerCount).fill(PEER), waitedMs: 0, leadershipTermId: -1, hasJavaMember },
       { kind: 'OUTDATED', logEnd: undefined, commitPosition: 0, ...own },
     );
 
@@ -46,7 +46,7 @@ describe('the snapshots to install', () => {
     expect(plan(2, { kind: 'DAMAGED', logEnd: end(2, 1000), commitPosition: 1000 })).toBeUndefined();
   });
 
-  it('are the oldest ones beside a member of the reference', () => {
+  it('are the oldest ones beside a Java member', () => {
     expect(plan(2, { kind: 'EMPTY' }, true)?.logPosition).toBe(400);
   });
 
@@ -92,7 +92,7 @@ describe('the incarnation of a member with disk id 1', () => {
     ],
     ['is not bootstrapped without one of them', {}, [[2, 0]], false, undefined],
     [
-      'is none beside a member of the reference',
+      'is none beside a Java member',
       {},
       [
         [2, 0],
@@ -111,9 +111,9 @@ describe('the incarnation of a member with disk id 1', () => {
       true,
       7,
     ],
-  ])('%s', (_, own, peers, hasReferenceMember, expected) => {
+  ])('%s', (_, own, peers, hasJavaMember, expected) => {
     const disks = peers.map(([diskId, incarnationId]) => ({ diskId, incarnationId }));
-    expect(chooseIncarnation({ diskId: 1, ...own }, 3, { disks, hasReferenceMember })).toBe(expected);
+    expect(chooseIncarnation({ diskId: 1, ...own }, 3, { disks, hasJavaMember })).toBe(expected);
   });
 });
 

@@ -11,7 +11,7 @@ import { type DiskReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
-/** The incarnation id of a member that runs beside members of the reference, which have none. */
+/** The incarnation id of a member that runs beside Java members, which have none. */
 export const NO_INCARNATION = 0;
 
 export type PeerDisk = LogEnd &
@@ -23,8 +23,8 @@ export interface ProbeResult<Disk = PeerDisk> {
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
-  /** Followers of the reference implementation never answer. */
-  readonly hasReferenceMember: boolean;
+  /** Java followers never answer. */
+  readonly hasJavaMember: boolean;
 }
 
 /** What the member knows about itself. */
@@ -62,7 +62,7 @@ const ID_LIMIT = 2 ** 48;
 export function chooseIncarnation(
   own: { readonly diskId: number; readonly incarnationId?: number | undefined },
   memberCount: number,
-  { disks, hasReferenceMember }: Pick<ProbeResult<Identity>, 'disks' | 'hasReferenceMember'>,
+  { disks, hasJavaMember }: Pick<ProbeResult<Identity>, 'disks' | 'hasJavaMember'>,
 ): number | undefined {
   if (own.incarnationId !== undefined && own.incarnationId !== NO_INCARNATION) {
     return own.incarnationId;
@@ -75,7 +75,7 @@ export function chooseIncarnation(
   if ([own, ...disks].filter(({ diskId }) => diskId !== 0).length === memberCount) {
     return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
   }
-  return hasReferenceMember ? NO_INCARNATION : own.incarnationId;
+  return hasJavaMember ? NO_INCARNATION : own.incarnationId;
 }
 
 /**
@@ -181,7 +181,7 @@ function hasIntactCopy(
     (logEnd !== undefined && intact.some((disk) => compareLogs(disk, logEnd) >= 0));
   return (
     (hasConfirmed && intact.some(({ logPosition }) => logPosition >= commitPosition)) ||
-    (probeResult.hasReferenceMember && probeResult.leadershipTermId !== NULL_VALUE)
+    (probeResult.hasJavaMember && probeResult.leadershipTermId !== NULL_VALUE)
   );
 }
 
@@ -189,23 +189,23 @@ function hasIntactCopy(
  * After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has
  * another member among the witnesses.
  */
-function knowsLatestTerm(settings: Settings, { disks, hasReferenceMember, waitedMs }: ProbeResult): boolean {
+function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
   const witnessCount = disks.filter(({ isRejoining }) => !isRejoining).length;
   return (
     waitedMs >= Math.max(leaderHeartbeatTimeoutMs, (2 ** MOST_BALLOT_DOUBLINGS + 1) * electionTimeoutMs) &&
-    (hasReferenceMember || witnessCount > memberIds.length - quorumSize(memberIds.length))
+    (hasJavaMember || witnessCount > memberIds.length - quorumSize(memberIds.length))
   );
 }
 
 /**
- * The newest snapshots from which all have the log. Members of the reference can't install snapshots, so beside them
+ * The newest snapshots from which all have the log. Java members can't install snapshots, so beside them
  * it is the oldest ones: this member may lead later, and must have the log that they need.
  */
-function chooseStart({ disks, hasReferenceMember }: ProbeResult): number | undefined {
+function chooseStart({ disks, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));
   return [0, ...disks.flatMap(({ snapshots }) => snapshots.map(({ logPosition }) => logPosition))]
     .filter((position) => position >= earliest)
     .sort((left, right) => left - right)
-    .at(hasReferenceMember ? 0 : -1);
+    .at(hasJavaMember ? 0 : -1);
 }

@@ -34,7 +34,7 @@ export interface IncarnationOrigin {
 /** What the record of a member says about its cluster. */
 export interface StartRecord {
   /**
-   * Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members.
+   * Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside Java members.
    */
   readonly incarnationId?: number | undefined;
   readonly origin?: IncarnationOrigin | undefined;
@@ -70,7 +70,7 @@ export type Identity =
   | { readonly action: 'join' };
 
 /**
- * The settings count until the directory belongs to a cluster, and beside members of the reference. After that they
+ * The settings count until the directory belongs to a cluster, and beside Java members. After that they
  * give only the address of this member, and those of initial members that have never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
@@ -200,7 +200,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   readonly disks: readonly HeardDisk[];
   /** The voters that have asked this one for its disk a short while ago. */
   readonly askingIds: readonly number[];
-  readonly hasReferenceMember: boolean;
+  readonly hasJavaMember: boolean;
   /** The latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
 }
@@ -235,8 +235,8 @@ const NEW_INCARNATION_ROWS = {
     );
   },
   NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
-  RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, missingData }) =>
-    hasReferenceMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
+  RESTORED_BESIDE_JAVA: ({ hasJavaMember, missingData }) =>
+    hasJavaMember && { action: missingData === undefined ? 'join' : 'repair', incarnationId: NO_INCARNATION },
   COUNTED: (info) => {
     const begun = begunFromSource(info).find((disk) => counts(disk, info.diskId));
     const initialDiskIds = begun?.initialMembers.map(({ diskId }) => diskId) ?? [];
@@ -324,14 +324,13 @@ export function mayBootstrap(record: StartRecord): boolean {
  * all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
-  const { configuration, diskId, disks, hasReferenceMember, incarnationId, missingData, leadershipTermId, memberId } =
-    info;
+  const { configuration, diskId, disks, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } = info;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
   const keptIds = disks.map((disk) => disk.incarnationId).filter((id) => id !== NO_INCARNATION);
   if (
     missingData !== 'EMPTY' ||
     incarnationId !== undefined ||
-    hasReferenceMember ||
+    hasJavaMember ||
     keptIds.length === 0 ||
     !isVoter(info)
   ) {
@@ -340,7 +339,7 @@ function hasLostMajority(info: StartInfo): boolean {
   // The initial members store the id that they have computed at different times.
   const beforeBootstrap = {
     disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
-    hasReferenceMember,
+    hasJavaMember,
   };
   const isInitialMember = keptIds[0] === chooseIncarnation({ diskId }, memberCount, beforeBootstrap);
   const hasLeader = leadershipTermId >= Math.max(0, ...disks.map((disk) => disk.candidateTermId));

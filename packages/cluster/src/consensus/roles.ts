@@ -14,7 +14,7 @@ export class Elector {
   randomDelayMs = 0;
   /** The leader that ended its term itself, or -1. Nobody waits for its canvass. */
   departedLeaderId = NULL_VALUE;
-  /** A leader of the reference has only empty terms between this member's last term and `termId`. */
+  /** A Java leader has only empty terms between this member's last term and `termId`. */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member refuses to follow the leader of a term. */
   refusal: { readonly leadershipTermId: number; readonly reason: string } | undefined;

@@ -36,7 +36,7 @@ export class DigestExchange {
   hasUnsentDigest = false;
   readonly #memberId: number;
   #voters: Voters;
-  /** Indexed by service id. A reference service, or one without the check, has no digests here. */
+  /** Indexed by service id. A Java service, or one without the check, has no digests here. */
   readonly #byService = new Map<number, ServiceDigests>();
 
   constructor(memberId: number, voters: Voters) {

@@ -55,12 +55,12 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 's
 const HEADER_LENGTH = 8192;
 /** Page size of mark files. It suits all platforms: a longer page only wastes the end of the file. */
 export const FILE_PAGE_SIZE = 4096;
-/** The mark follows all fields of the reference. */
+/** The mark follows all fields of Java Aeron. */
 const LOCK_MARK_OFFSET = 120;
 /** Tells waiting tools that the start has failed. */
 const FAILED_VERSION = -1;
 
-/** Old releases of the reference have no message header. */
+/** Old releases of Java Aeron have no message header. */
 const OLD_LAYOUT = layoutFrom(0);
 const LAYOUT: MarkFileLayout = layoutFrom(CLUSTER_MARK_SCHEMA.header.length);
 

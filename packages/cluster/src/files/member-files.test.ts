@@ -162,7 +162,7 @@ it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other memb
   expect(open().record.repairCause?.kind).toBe('LOST');
 });
 
-it('accepts what tools and members of the reference change', () => {
+it('accepts what Java tools and members change', () => {
   const { errors, files, member, open, write } = start();
   const foreign = (): RecordingLog => new RecordingLog(files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read-write'));
   const snapshots = member.recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');

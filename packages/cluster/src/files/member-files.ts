@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the record of a member on its disk, and writes the reference's files from it. See ADR 180.
+ * Keeps the record of a member on its disk, and writes Java Aeron's files from it. See ADR 180.
  *
  * A change is atomic, and durable when the call returns. It is synced after each of these steps:
  *

@@ -114,8 +114,8 @@ let checksum: ReturnType<typeof createChecksum> | undefined;
 const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
 
 /**
- * Decides what the member has promised. The newest intact copy counts. The reference's files count only where the
- * reference or a tool has changed them.
+ * Decides what the member has promised. The newest intact copy counts. Java Aeron's files count only where Java
+ * Aeron or a tool has changed them.
  *
  * @param diskId for a directory without a record.
  * @returns a record with `repairCause` if the member may have promised more than it says.
@@ -175,7 +175,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
 
 /**
  * Tells damage to recording.log from the work of those who don't know the record. A tool has `edited` the file if it
- * has sorted it or invalidated whole sets of snapshots. A member of the reference has `continued` it.
+ * has sorted it or invalidated whole sets of snapshots. A Java member has `continued` it.
  */
 export function changeOf(
   content: Uint8Array,

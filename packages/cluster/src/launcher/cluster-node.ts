@@ -206,7 +206,7 @@ class NodeLauncher {
 
   async #startModule(): Promise<Part> {
     await this.#options.beforeModuleStart?.();
-    // A service in another process may be one of the reference, whose snapshots can be empty without any sign.
+    // A service in another process may be a Java archive, whose snapshots can be empty without any sign.
     const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
     const module = await ConsensusModule.launch({

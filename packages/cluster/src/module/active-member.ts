@@ -124,15 +124,15 @@ export class ActiveMember {
     this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceJob);
 
     // The parts that work with the other members, with operators, and with clients.
-    const hasReferencePeer = (): boolean => inbox.hasReferencePeer;
+    const hasJavaPeer = (): boolean => inbox.hasJavaPeer;
     const toggle = new ControlToggle(counters.controlToggle);
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
     const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
     const configurations = this.#createConfigurationExchange(started);
     this.#toggle = toggle;
     this.maintenance = new Maintenance(log, view, started);
-    this.#timeKeeper = new TimeKeeper(shared, view, hasReferencePeer);
-    this.#queries = new Queries(sessions, settings, { links, serviceLink, hasReferencePeer });
+    this.#timeKeeper = new TimeKeeper(shared, view, hasJavaPeer);
+    this.#queries = new Queries(sessions, settings, { links, serviceLink, hasJavaPeer });
     const changes = new MemberChanges(
       sessions,
       { links, inbox, configurations },
@@ -143,7 +143,7 @@ export class ActiveMember {
     const clients = new ClientSide(sessions, clientTargets, trySnapshot);
     this.changes = changes;
     this.#clients = clients;
-    this.#divergence = this.#createDivergenceGuard(dependencies, hasReferencePeer, trySnapshot);
+    this.#divergence = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
     this.#leaderWork = new LeaderWork(sessions);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
@@ -207,14 +207,14 @@ export class ActiveMember {
 
   #createDivergenceGuard(
     { shared, state, serviceLink, digests }: MemberDependencies,
-    hasReferencePeer: () => boolean,
+    hasJavaPeer: () => boolean,
     trySnapshot: () => boolean,
   ): DivergenceGuard {
     return new DivergenceGuard(shared, {
       view: this.view,
       digests,
       links: this.#links,
-      hasReferencePeer,
+      hasJavaPeer,
       trySnapshot,
       releaseAnswers: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
@@ -258,7 +258,7 @@ export class ActiveMember {
       recoveryProbe: (message) => {
         if (message.type === 'DiskQuery') {
           this.#reserve.onDiskQuery(message, this.#now.ns);
-          recoveryProbe.report(message, this.#logDependencies, inbox.hasReferencePeer);
+          recoveryProbe.report(message, this.#logDependencies, inbox.hasJavaPeer);
         } else {
           recoveryProbe.onMessage(message);
         }

@@ -204,7 +204,7 @@ export class EffectActions {
         this.#onTruncationRefused(effect);
         break;
       case 'quorumFellBehind': {
-        // Programs for the reference wait for these words.
+        // Programs written for Java Aeron wait for these words.
         const details = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
         const text = `quorum position went backwards: ${details}; commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));

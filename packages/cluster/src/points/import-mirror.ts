@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a point from the mirror that a `ClusterBackup` has written, also that of the reference. It only reads that. */
+/** Makes a point from the mirror that a `ClusterBackup` has written, also that of Java Aeron. It only reads that. */
 import { storedRecordings } from '@aeron/archive/internal';
 import { AeronError, type Platform, type Task } from '@aeron/core/internal';
 import { readNewestCopy } from '../files/member-record.ts';

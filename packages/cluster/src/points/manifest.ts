@@ -83,7 +83,7 @@ export interface RestorePoint extends CopiedFiles {
   readonly startTimeMs: number;
   /** The point has all that was answered before this time. */
   readonly timeMs: number;
-  /** A mirror that the reference has made does not know the members. */
+  /** A mirror that Java Aeron has made does not know the members. */
   readonly configuration: MemberConfiguration | undefined;
   /** That of the consensus module comes first. There are none if the log begins at 0. */
   readonly snapshots: readonly PointSnapshot[];

@@ -152,7 +152,7 @@ export class PointTaker {
     return this.#source.response.snapshots[0]?.logPosition ?? 0;
   }
 
-  /** A cluster with members of the reference has no id. The random number with which its log begins stands in. */
+  /** A cluster with Java members has no id. The random number with which its log begins stands in. */
   get #incarnation(): string {
     const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
     return incarnationId === NO_INCARNATION

@@ -3,7 +3,7 @@
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { channelsWithReferenceUnits } from '@aeron/codecs/internal';
+import { channelsWithAeronUnits } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 
@@ -39,7 +39,7 @@ export class MessageWriter {
 
   /** @returns the length of the message in `buffer`. */
   encode<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): number {
-    const sent = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithReferenceUnits(fields) : fields;
+    const sent = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithAeronUnits(fields) : fields;
     const required = FIXED_LENGTH + variableLength(sent);
     if (required > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(required);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Programs for the reference send two requests without their last field, not even its length. The reference reads
+ * Programs written for Java Aeron send two requests without their last field, not even its length. A Java member reads
  * zeros beyond the end of the message there, and so takes the field for empty.
  */
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';

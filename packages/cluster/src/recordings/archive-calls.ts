@@ -26,13 +26,13 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
 }
 
 /**
- * @returns the position up to which a recording is on the disk; undefined for a reference archive, which can't report
+ * @returns the position up to which a recording is on the disk; undefined for a Java archive, which can't report
  * it.
  */
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
-    // The reference ignores the first request, and answers the second.
+    // Java Aeron ignores the first request, and answers the second.
     yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
     return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
@@ -41,7 +41,7 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
 }
 
 /**
- * Ends when a recording is on the disk up to a position, at any sync level. An archive of the reference syncs only by
+ * Ends when a recording is on the disk up to a position, at any sync level. A Java archive syncs only by
  * its own setting.
  *
  * @throws ArchiveError if a sync has failed; AeronError TIMEOUT if the disk stalls.

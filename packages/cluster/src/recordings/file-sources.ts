@@ -116,7 +116,7 @@ export class ArchiveFileSource implements FileSource {
       }
       return bytes;
     } catch (error) {
-      // An archive of the reference never answers. It must not cost a timeout for each file.
+      // A Java archive never answers. It must not cost a timeout for each file.
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
     }

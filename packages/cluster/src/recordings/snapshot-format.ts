@@ -326,7 +326,7 @@ export function* verifySnapshot(
       return `${problem}: recordingId=${place.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
     }
     if (!(yield* canVerify(archive))) {
-      yield* readReplay(replay, range); // an archive of the reference checks frames only while it replays them
+      yield* readReplay(replay, range); // a Java archive checks frames only while it replays them
     }
     return { ...label, files };
   } catch (error) {

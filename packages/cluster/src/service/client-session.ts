@@ -90,7 +90,7 @@ export class ClientSession {
   }
 
   /**
-   * Like `send`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
+   * Like `send`, but `write` puts the `length` bytes of the message in place. This is Java Aeron's `tryClaim`, and
    * it never needs a retry. `write` is called once on every member. The message is copied only if it has to wait, or is
    * longer than a frame.
    */

@@ -86,7 +86,7 @@ export class Cluster {
    * Identifies the cluster since it was bootstrapped, or last restored from a backup: 12 hexadecimal digits. Give it to
    * clients together with any position that they store, because positions of different incarnations can't be compared.
    *
-   * It is undefined in `onStart`, and in a cluster that has always had members of the reference. The replicated state
+   * It is undefined in `onStart`, and in a cluster that has always had Java members. The replicated state
    * must not depend on it, because a restored cluster replays old entries under its new id.
    */
   get incarnationId(): string | undefined {
@@ -190,7 +190,7 @@ export class Cluster {
   }
 
   /**
-   * Like `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
+   * Like `offer`, but `write` puts the `length` bytes of the message in place. This is Java Aeron's `tryClaim`, and
    * it never needs a retry.
    */
   claim(length: number, write: ClaimWriter): void {

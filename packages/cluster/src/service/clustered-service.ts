@@ -109,7 +109,7 @@ export interface ClusteredService {
    * A query of a client, on the leader alone. It may only read the state and answer. The state then holds every message
    * that was answered before the query was sent, and all earlier messages of this session.
    *
-   * A query comes through the log to `onSessionMessage` instead if the cluster has a consensus module of the reference,
+   * A query comes through the log to `onSessionMessage` instead if the cluster has a Java consensus module,
    * if a service has no `onQuery`, or if it is too long for the control channel. So both callbacks must be able to
    * answer it.
    *
@@ -119,7 +119,7 @@ export interface ClusteredService {
   /**
    * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the
    * state and answer. It is called only for callers whose messages the service has lately marked with
-   * `cluster.markRefused`, and only if the member has one service and the cluster no member of the reference. So
+   * `cluster.markRefused`, and only if the member has one service and the cluster no Java member. So
    * `onSessionMessage` must still check each message.
    *
    * With `hasTypedCalls` it is also called for every message while no majority has its storage reserve. If it

@@ -135,7 +135,7 @@ const work = settingsTable(
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. The reference's default is 50.",
+      doc: "Most fragments of the log in a duty cycle. Those of one entry count as two. Java Aeron's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
@@ -162,7 +162,7 @@ export type ContainerSettings = SettingsConfig<typeof containerSettings>;
 // The settings of a service container, resolved.
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
  * well.
  */
 export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;

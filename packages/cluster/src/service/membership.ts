@@ -24,8 +24,8 @@ export interface Membership {
 }
 
 /**
- * The membership as this member knows it now, so the replicated state must not depend on it. Beside a consensus module
- * of the reference it comes from the properties of the container.
+ * The membership as this member knows it now, so the replicated state must not depend on it. Beside a Java consensus
+ * module it comes from the properties of the container.
  *
  * @throws ConfigurationError if those lack the members, or the id of this one; AeronError CLUSTER_CALL_NOT_ALLOWED
  * before the service has joined the log, as in `onStart`.

@@ -122,7 +122,7 @@ export class ServiceSnapshots {
     const { logPosition, time } = state;
     let isInBackground = false;
     const onFrozen = (): void => {
-      // The reference treats an acknowledged snapshot as complete.
+      // Java Aeron treats an acknowledged snapshot as complete.
       if (link.hasExtendedProtocol) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);

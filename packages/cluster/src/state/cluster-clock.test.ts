@@ -52,7 +52,7 @@ describe('the agreed time of three members', () => {
     expect(clocks.agreedMs(0, false, WALL_MS - 9000)).toBe(5);
   });
 
-  it('is the own clock without its recent steps, if the others are members of the reference', () => {
+  it('is the own clock without its recent steps, if the others are Java members', () => {
     const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     clocks.onReading(0, 2 * WALL_MS, 10);

@@ -137,7 +137,7 @@ export class WallClocks {
   /**
    * The latest time that the clocks of a quorum have reached.
    *
-   * @param hasSilentClocks whether there are members that never tell their time, as those of the reference.
+   * @param hasSilentClocks whether there are members that never tell their time, as is the case with Java members.
    * @param loggedMs a time that has certainly passed. A minority of clocks that are before it hold nobody back.
    * @returns undefined if too few members were heard.
    */

@@ -15,7 +15,7 @@ export class ClusterTimers {
   readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
-  /** Counts the timers that expired in the log before the service scheduled them. Only reference services need it. */
+  /** Counts the timers that expired in the log before the service scheduled them. Only Java services need it. */
   readonly #expiredEarly = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {
@@ -157,7 +157,7 @@ class Expiries {
     this.#servicePositions = Array.from({ length: serviceCount }, () => -1);
   }
 
-  /** Whether all services tell their positions. Those of the reference don't. */
+  /** Whether all services tell their positions. Java services don't. */
   get knowsPositions(): boolean {
     return !this.#servicePositions.includes(-1);
   }

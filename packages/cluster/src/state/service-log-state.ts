@@ -20,7 +20,7 @@ export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
   incarnationId?: string | undefined;
-  /** As the consensus module has last told them. One of the reference does not. */
+  /** As the consensus module has last told them. A Java module does not. */
   members?: GreetedMembers | undefined;
   role: ClusterRole;
   logPosition: number;

@@ -21,8 +21,8 @@ export interface SessionIdentity {
 /** The principal by which an authenticator gives a session the rights of a member. */
 export const MEMBER_PRINCIPAL = 'member';
 
-// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the
-// reference have.
+// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of Java
+// Aeron have.
 //
 // - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
 //   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
@@ -75,7 +75,7 @@ export function isKeyless({ responseChannel }: { readonly responseChannel: strin
   );
 }
 
-/** @returns undefined if a leader of the reference has opened the session, or a local client without keys. */
+/** @returns undefined if a Java leader has opened the session, or a local client without keys. */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
@@ -115,7 +115,7 @@ export function mayContinue(
 // A relayed session has no streams of its own. Its channel names the session of its gateway. See ADR 281.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
-/** A member of the reference would add this channel, so it is a valid one that costs little. */
+/** A Java member would add this channel, so it is a valid one that costs little. */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 
 export function relayedChannel(gatewayId: number, caller: string): string {
@@ -163,7 +163,7 @@ export function firstReaderId(host: { randomInt32(): number }): number {
   return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
 }
 
-// The information that client and leader exchange when a client reconnects. Both use free text that the reference only
+// The information that client and leader exchange when a client reconnects. Both use free text that Java Aeron only
 // displays.
 //
 // The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
@@ -218,7 +218,7 @@ export function withMaxMessageLength(introduction: string, length: number | unde
   return length === undefined ? introduction : `${introduction},maxMessageLength=${length}`;
 }
 
-/** @returns undefined if the text does not tell it, as that of a leader of the reference. */
+/** @returns undefined if the text does not tell it, as that of a Java leader. */
 export function maxMessageLengthOf(introduction: string): number | undefined {
   const digits = MAX_MESSAGE.exec(introduction)?.[1];
   return digits === undefined ? undefined : Number(digits);

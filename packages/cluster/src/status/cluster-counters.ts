@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters of a cluster: one row each. Type ids, labels and keys are those of the reference, which has none from
+ * The counters of a cluster: one row each. Type ids, labels and keys are those of Java Aeron, which has none from
  * 10,000 on.
  */
 import type { CounterKind, CounterUnit } from '@aeron/codecs';

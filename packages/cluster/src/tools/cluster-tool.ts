@@ -43,7 +43,7 @@ export interface ClusterToolDependencies {
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
 
 /**
- * Inspects and controls a member or a backup on this machine, also one of the reference. It holds no resources between
+ * Inspects and controls a member or a backup on this machine, also a Java one. It holds no resources between
  * calls.
  */
 export class ClusterTool {
@@ -116,7 +116,7 @@ export function createToolCall<Table extends SettingsTable>(
         print(line);
       }
     }),
-    // The reference prints a refusal to standard output, where scripts look for it.
+    // Java Aeron prints a refusal to standard output, where scripts look for it.
     printRefusal: settings.isJson ? printError : print,
     properties,
     settings,

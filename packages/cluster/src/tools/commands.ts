@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands of cluster-tool: one row each. Those that the reference has keep its output.
+ * The commands of cluster-tool: one row each. Those that Java Aeron has keep its output.
  *
  * @source aeron-cluster/ClusterTool
  */
@@ -70,7 +70,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'list-members': {
     group: 'See the state',
-    doc: 'Prints the leader and all members, in the format of the reference.',
+    doc: 'Prints the leader and all members, in the format of the Java tool.',
     options: ['timeoutNs'],
     run: withMark(listMembers),
   },

@@ -70,7 +70,7 @@ export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): st
   return / version=(\S+)/.exec(label ?? '')?.[1];
 }
 
-/** Whether the consensus module is that of the reference, which lacks our counters and skips our requests. */
+/** Whether the consensus module is the Java one, which lacks our counters and skips our requests. */
 export function isJavaMember(node: LiveNode): boolean {
   return nodeCounter(node, 'PROBLEMS') === undefined;
 }

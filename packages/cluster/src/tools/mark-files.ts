@@ -26,7 +26,7 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   return exists();
 }
 
-/** The reference's message, with a hint for those who pass a node's directory instead of its `cluster` folder. */
+/** Java Aeron's message, with a hint for those who pass a node's directory instead of its `cluster` folder. */
 export function noMarkText(call: ClusterToolCall): string {
   const directory = `${call.directory}/cluster`;
   const hint =

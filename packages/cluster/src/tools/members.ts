@@ -10,7 +10,7 @@ import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from '.
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
-/** Five of the reference's default heartbeat intervals. */
+/** Five of Java Aeron's default heartbeat intervals. */
 const JAVA_SILENCE_MS = 1000;
 
 /** The cluster as one member sees it. */
@@ -68,7 +68,7 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
   if (membership === undefined) {
     return fail(call, 'timeout waiting for response from node');
   }
-  call.print(referenceLine(membership), membership);
+  call.print(javaLine(membership), membership);
   return EXIT_SUCCESS;
 }
 
@@ -128,7 +128,7 @@ async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<Know
   return answer?.isDone ? JSON.parse(answer.text) : undefined;
 }
 
-/** What the answer of the reference tells. Only a leader knows the positions of the others. */
+/** What the answer of a Java member tells. Only a leader knows the positions of the others. */
 function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
   const ownPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
   return [...activeMembers, ...passiveMembers].map((member): KnownMember => {
@@ -186,7 +186,7 @@ function readableLine({
   return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(details), ' ')}`;
 }
 
-function referenceLine(membership: ClusterMembership): string {
+function javaLine(membership: ClusterMembership): string {
   const { currentTimeNs, leaderMemberId, memberId } = membership;
   const activeMembers = membership.activeMembers.map((member) => memberText(member, leaderMemberId));
   const passiveMembers = membership.passiveMembers.map((member) => memberText(member, leaderMemberId));
@@ -194,7 +194,7 @@ function referenceLine(membership: ClusterMembership): string {
   return fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers });
 }
 
-/** The constant fields are there for scripts that parse the output of the reference. */
+/** The constant fields are there for scripts that parse Java Aeron's output. */
 function memberText(member: ClusterMemberStatus, leaderMemberId: number): string {
   const { memberId: id, leadershipTermId, logPosition, timeOfLastAppendNs, ...endpoints } = member;
   const texts = Object.entries({ ...endpoints, endpoints: Object.values(endpoints).join() });

@@ -25,7 +25,7 @@ export function printRecordingLog({ platform, directory, print }: ClusterToolCal
   return EXIT_SUCCESS;
 }
 
-/** Fails if there is nothing to do, as the reference does. */
+/** Fails if there is nothing to do, as Java Aeron does. */
 export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
   const {
     directory,

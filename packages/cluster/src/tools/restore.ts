@@ -135,7 +135,7 @@ function membersToRestore(
     return initialMembersOf(members);
   }
   if (configuration === undefined) {
-    const problem = `the backup does not know its members, as with one that the reference has made: path=${directory}`;
+    const problem = `the backup does not know its members, as with one that Java Aeron has made: path=${directory}`;
     throw new AeronError('INVALID_ARGUMENT', `${problem}. Name the address of each member after the two directories`);
   }
   return configuration;

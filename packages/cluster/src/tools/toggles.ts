@@ -14,7 +14,7 @@ import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
-/** These releases of the reference never take VALIDATE_RECORDING_LOG out of their toggle. */
+/** These releases of Java Aeron never take VALIDATE_RECORDING_LOG out of their toggle. */
 const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
 const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 

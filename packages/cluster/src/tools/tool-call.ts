@@ -107,7 +107,7 @@ export function serviceModuleOf({ platform: { files } }: ClusterToolCall, argume
   return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
 }
 
-/** Fields as the reference prints them: `a=1, b=[2, 3]`. */
+/** Fields as Java Aeron prints them: `a=1, b=[2, 3]`. */
 export function fieldsText(fields: object, separator = ', '): string {
   return Object.entries(fields)
     .map(([name, value]) => `${name}=${Array.isArray(value) ? `[${value.join(', ')}]` : value}`)

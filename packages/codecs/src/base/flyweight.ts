@@ -24,7 +24,7 @@ export interface Flyweight {
    * reading any field of a message from another process.
    *
    * @param length of the received message in bytes.
-   * @returns the problem in the words of the reference, or undefined.
+   * @returns the problem in Java Aeron's words, or undefined.
    */
   validate(length: number): string | undefined;
   /** Length of the message in bytes, computed from its content. */

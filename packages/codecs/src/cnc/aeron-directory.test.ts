@@ -10,7 +10,7 @@ describe('the directory of a driver', () => {
     ['on Linux without shared memory', { hasSharedMemoryDirectory: false }, '/tmp/aeron-ann'],
     ['on macOS', { operatingSystem: 'darwin', temporaryDirectory: '/var/folders/x/' }, '/var/folders/x/aeron-ann'],
     ['without a user name', { userName: '' }, '/dev/shm/aeron-default'],
-  ])('%s has the name that the reference gives it', (_name, info, expected) => {
+  ])('%s has the name that Java Aeron gives it', (_name, info, expected) => {
     expect(defaultAeronDirectory({ ...LINUX, ...info })).toBe(expected);
   });
 

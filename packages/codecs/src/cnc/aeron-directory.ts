@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * File and directory names of a driver. They are the same in drivers and clients of this project and of the reference.
+ * File and directory names of a driver. They are the same in our drivers and clients, and in the Java and C ones.
  */
 import type { Files, Host } from '@aeron/core/internal';
 
@@ -34,7 +34,7 @@ export function cncFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/cnc.dat`;
 }
 
-/** The reference's term lengths need a file system of at least this many bytes. */
+/** Java Aeron's term lengths need a file system of at least this many bytes. */
 const ROOMY_SPACE = 2 ** 30;
 /** With terms of this fraction of the space, about 16 logs fit beside the CnC file. */
 const TERMS_PER_SPACE = 64;

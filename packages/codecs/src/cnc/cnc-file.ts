@@ -99,8 +99,8 @@ export class CncFile {
   }
 
   /**
-   * Id of the PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of the reference
-   * implementation.
+   * Id of the PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of Java
+   * Aeron.
    */
   get pidNamespace(): number {
     return this.#start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;

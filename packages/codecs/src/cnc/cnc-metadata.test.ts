@@ -57,7 +57,7 @@ describe('CnC metadata', () => {
     expect(readCncMetadata(written({ ...METADATA, filePageSize: 0 })).filePageSize).toBe(4096);
   });
 
-  it('defines contiguous sections, and the default file length of the reference', () => {
+  it('defines contiguous sections, and the default file length of Java Aeron', () => {
     const sections = cncSections(METADATA);
     expect(sections.toDriver).toEqual({ offset: 128, length: METADATA.toDriverBufferLength });
     expect(sections.toClients.offset).toBe(128 + METADATA.toDriverBufferLength);

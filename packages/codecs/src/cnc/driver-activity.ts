@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether a driver is running in a directory, and asks it to shut down. As in the reference, the heartbeat in
+ * Checks whether a driver is running in a directory, and asks it to shut down. As in Java Aeron, the heartbeat in
  * the CnC file decides. If its process has provably ended, nobody has to wait until the heartbeat is too old.
  */
 import {
@@ -30,7 +30,7 @@ export type DriverActivityPlatform = Pick<Platform, 'clock' | 'files' | 'host' |
 
 /** Options for finding a driver. */
 export interface DriverLookOptions {
-  /** Receives messages about what was found, with the wording of the reference. */
+  /** Receives messages about what was found, with Java Aeron's wording. */
   readonly log?: ((text: string) => void) | undefined;
   /** Ends the wait for a driver that is starting. */
   readonly signal?: AbortSignal | undefined;
@@ -143,7 +143,7 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
 
 /**
  * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID
- * namespace, and the reference implementation does not store the namespace.
+ * namespace, and Java Aeron does not store the namespace.
  */
 export function hasDriverProcessEnded(
   { pid, pidNamespace }: Pick<CncFile, 'pid' | 'pidNamespace'>,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes an event in CBOR, like the reference since 1.53: an array of time, type id, name, a map of the fields with
+ * Encodes an event in CBOR, like Java Aeron since 1.53: an array of time, type id, name, a map of the fields with
  * indefinite length, and a flag for missing fields. Numbers have their shortest form.
  *
  * The length of a record is limited. A field that does not fit is truncated if its table row allows it. Otherwise it

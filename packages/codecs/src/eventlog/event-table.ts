@@ -44,7 +44,7 @@ export interface EventFields {
   readonly [name: string]: FieldKind;
 }
 
-/** The format of an event in releases of the reference up to 1.52. */
+/** The format of an event in releases of Java Aeron up to 1.52. */
 export interface ClassicForm {
   /**
    * Fields in the order of the record: `name`, `from>to` for a transition of states in one string, `address:port` for a
@@ -92,7 +92,7 @@ export type EventValues<R> =
     ? { readonly [K in keyof F]: F[K] extends FieldKind ? FieldValues[F[K]] : never }
     : never;
 
-/** Type codes of the reference. STANDBY and SEQUENCER belong to other products. */
+/** Type codes of Aeron. STANDBY and SEQUENCER belong to other products. */
 export const EventTypeCode = { DRIVER: 0, ARCHIVE: 1, CLUSTER: 2, STANDBY: 3, SEQUENCER: 4 } as const;
 
 /** Limits for event tables: type ids in a ring buffer are positive, and an event mask has 128 bits. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages between clients and driver that log events contain. As in the reference, newer messages have no log
+ * The messages between clients and driver that log events contain. As in Java Aeron, newer messages have no log
  * event.
  */
 import { COMMANDS, type CommandRow } from '../command/commands.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Who publishes a stream. The driver decides it when it creates the log, and notes it in a part of the metadata that
- * the reference does not use. See ADR 190.
+ * Java Aeron does not use. See ADR 190.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
@@ -49,7 +49,7 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
 }
 
 /**
- * A driver of the reference notes no identity and names no client. There, each local publication is a party of its own.
+ * A Java or C driver notes no identity and names no client. There, each local publication is a party of its own.
  */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {
   const length = metadata.getInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET);

@@ -128,7 +128,7 @@ export function readLogParameters(metadata: AtomicBuffer): Required<LogParameter
   };
 }
 
-// As in the reference, the header contains the initial term id and the start offset. Writers replace both in each
+// As in Java Aeron, the header contains the initial term id and the start offset. Writers replace both in each
 // frame.
 function putDefaultFrameHeader(metadata: AtomicBuffer, parameters: LogParameters): void {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The wait queues of a log. They lie at the end of its metadata, which the reference does not use. Only our driver has
+ * The wait queues of a log. They lie at the end of its metadata, which Java Aeron does not use. Only our driver has
  * them.
  */
 import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';

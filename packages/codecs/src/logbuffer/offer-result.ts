@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The negative results of an offer. They have the same values as in the reference. */
+/** The negative results of an offer. They have the same values as in Java Aeron. */
 
 /** No subscriber is connected. */
 export const NOT_CONNECTED = -1;

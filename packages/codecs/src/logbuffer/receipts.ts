@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * How a publisher learns that its receivers have a stream: it asks the sender, and the sender answers with a position.
- * The fields lie in a part of the log's metadata that the reference does not use. See ADR 176.
+ * The fields lie in a part of the log's metadata that Java Aeron does not use. See ADR 176.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
@@ -22,7 +22,7 @@ export class Receipts {
     this.#metadata = metadata;
   }
 
-  /** False for IPC, and with a driver of the reference. */
+  /** False for IPC, and with a Java or C driver. */
   get isSupported(): boolean {
     return this.#metadata.getInt32Volatile(LOG_METADATA_HAS_RECEIPTS_OFFSET) === 1;
   }

@@ -18,7 +18,7 @@ import { StatusMessageFlyweight } from './generated/status-message.ts';
 
 const TERM_LENGTH = 64 * 1024;
 
-/** Bytes of the shortest datagram of each type, from the reference's documentation of the wire. */
+/** Bytes of the shortest datagram of each type, from Aeron's documentation of the wire. */
 const MINIMUM_LENGTHS = [
   [FrameType.PAD, 32],
   [FrameType.DATA, 32],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the fields of a mark file of archive or cluster, whichever release of the reference wrote it. */
+/** Finds the fields of a mark file of archive or cluster, whichever release of Java Aeron wrote it. */
 import { type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
 import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';

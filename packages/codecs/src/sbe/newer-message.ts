@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our own messages share the schemas of the reference, and so the version in their header. A message that older
+ * Our own messages share the schemas of Aeron, and so the version in their header. A message that older
  * releases must not misread gets a new template id instead. See ADR 287.
  */
 import { type AeronError, type AtomicBuffer, tooNew } from '@aeron/core/internal';

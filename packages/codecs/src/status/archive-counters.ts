@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters of archives and of their clients: one row each. Type ids, labels and keys are those of the reference.
+ * The counters of archives and of their clients: one row each. Type ids, labels and keys are those of Java Aeron.
  */
 
 import type { AtomicBuffer } from '@aeron/core/internal';
@@ -164,7 +164,7 @@ export const ARCHIVE_COUNTERS = {
     label: 'Archive Repaired Recordings',
     key: 'archive',
     kind: 'gauge',
-    doc: 'Recordings that needed a repair when the archive started. The reference has no such counter.',
+    doc: 'Recordings that needed a repair when the archive started. Java Aeron has no such counter.',
   },
 } as const satisfies Readonly<Record<string, ArchiveCounterRow>>;
 

@@ -4,7 +4,7 @@
  * thread.
  *
  * The client stores the id of its thread, and the PID namespace in which that id is valid, in the reference id of its
- * heartbeat counter. The reference implementation leaves the field 0, so a driver that finds 0 relies on the heartbeat
+ * heartbeat counter. Java Aeron leaves the field 0, so a driver that finds 0 relies on the heartbeat
  * alone.
  *
  *     reference id (int64):  | PID namespace (high word) | thread id (low word) |

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Builds the keys and labels of the driver's counters. They are identical to those of the reference, so that tools of
+ * Builds the keys and labels of the driver's counters. They are identical to those of Java Aeron, so that tools of
  * both implementations find them. Text that does not fit is cut off.
  */
 import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core/internal';

@@ -142,7 +142,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenTexts({
   LOG_MEMORY: position(
     10_002,
     'log-mem',
-    'Memory that the log of a publication or an image holds. Updated periodically. The reference has no such counter.',
+    'Memory that the log of a publication or an image holds. Updated periodically. Java Aeron has no such counter.',
   ),
 } as const satisfies Readonly<Record<string, DriverCounterRow>>);
 

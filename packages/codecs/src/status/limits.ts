@@ -4,7 +4,7 @@
  * and each row has a counter of refusals. One `PeerQuotas` object enforces each row. See ADR 193.
  */
 
-/** The reference has no such counters. */
+/** Java Aeron has no such counters. */
 export const LIMIT_COUNTER_TYPE_ID = 10_021;
 
 /** The part that enforces a limit, and adds its counter. */

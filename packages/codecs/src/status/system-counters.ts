@@ -11,7 +11,7 @@ import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 export interface SystemCounterRow {
   readonly id: number;
   readonly name: string;
-  /** The label as in the reference, without the parts that the driver appends. */
+  /** The label as in Java Aeron, without the parts that the driver appends. */
   readonly label: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
@@ -367,7 +367,7 @@ export function formatVersionInfo(version: string, commit: string): string {
   return `version=${version} commit=${commit}`;
 }
 
-// The counters of transport security. Only a driver with keys has them. The reference has no such counters.
+// The counters of transport security. Only a driver with keys has them. Java Aeron has no such counters.
 
 export const SECURITY_COUNTER_TYPE_ID = 10_020;
 

@@ -135,7 +135,7 @@ describe('values of a channel URI', () => {
     expect(uriParameter(uri, 'termLength')).toBeUndefined();
   });
 
-  it('include booleans as in the reference', () => {
+  it('include booleans as in Java Aeron', () => {
     const read = (text: string) => parseParams(ChannelUri.parse(`aeron:udp?sparse=${text}|group=${text}`));
     expect(read('TRUE')).toEqual({ sparse: true, group: true });
     expect(read('yes')).toEqual({ sparse: false, group: false });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates channel URIs from typed values: `channelUri({...})`, and a builder like that of the reference. Both follow
+ * Creates channel URIs from typed values: `channelUri({...})`, and a builder like that of Java Aeron. Both follow
  * from `URI_PARAMETERS`.
  */
 import { AeronError } from '@aeron/core/internal';

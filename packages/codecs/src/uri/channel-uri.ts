@@ -44,7 +44,7 @@ export class ChannelUri {
   }
 
   /**
-   * If a parameter occurs twice, the last value is used. As in the reference, unknown media are only refused if there
+   * If a parameter occurs twice, the last value is used. As in Java Aeron, unknown media are only refused if there
    * are no parameters. Use `isUdp` or `isIpc` to check them.
    *
    * @throws AeronError INVALID_URI for a malformed URI.

@@ -70,7 +70,7 @@ export function choice<const W extends string>(...words: W[]): ParameterKind<W> 
   return { name: words.join(' | '), parse: accept, accept, format: (value) => value };
 }
 
-/** `true` or `false`. As in the reference, `true` in upper or lower case is true and any other text is false. */
+/** `true` or `false`. As in Java Aeron, `true` in upper or lower case is true and any other text is false. */
 export function boolean(): ParameterKind<boolean> {
   return {
     name: 'boolean',

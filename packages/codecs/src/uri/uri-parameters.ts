@@ -170,7 +170,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenTexts({
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Bytes by which the receiver window may grow: for data that has arrived and waits for the subscribers, and for data on a long path. With the window, at most half a term. Only for the static window. The reference ignores it. A cluster sets it for its log.',
+    doc: 'Bytes by which the receiver window may grow: for data that has arrived and waits for the subscribers, and for data on a long path. With the window, at most half a term. Only for the static window. Java Aeron ignores it. A cluster sets it for its log.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',

@@ -5,7 +5,7 @@
  */
 import type { Job } from './schedule.ts';
 
-/** Maximum number of commands in a queue, as in the reference. */
+/** Maximum number of commands in a queue, as in Java Aeron. */
 const AGENT_QUEUE_CAPACITY = 1024;
 
 /** The sending end of a queue. */

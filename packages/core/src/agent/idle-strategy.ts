@@ -49,7 +49,7 @@ export interface BackoffLimits {
   readonly maxParkPeriodNs: number;
 }
 
-/** The limits of the reference. */
+/** Java Aeron's default limits. */
 export const DEFAULT_BACKOFF: BackoffLimits = Object.freeze({
   maxSpins: 10,
   maxYields: 20,

@@ -61,7 +61,7 @@ export function errorText(error: Error): string {
   return textOf(error, seen);
 }
 
-/** Whether a text of `errorText` is that of a warning. The reference marks its warnings in the same way. */
+/** Whether a text of `errorText` is that of a warning. Java Aeron marks its warnings in the same way. */
 export function isWarningText(text: string): boolean {
   return /^[^:\n]*: WARN - /.test(text);
 }
@@ -88,7 +88,7 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
 function describe(error: Error): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';
-  // Checks of error logs look for the word WARN, as the reference writes it.
+  // Checks of error logs look for the word WARN, as Java Aeron writes it.
   const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
   return `${error.name}${code}: ${category}${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
 }

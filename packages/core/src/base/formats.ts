@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The formats that the reference does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with format
+ * The formats that Java Aeron does not have. See docs/reference/FORMATS.md and ADR 287. A file begins with format
  * headers:
  *
  *     0                         18        22  23                       31

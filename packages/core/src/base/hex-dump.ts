@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Formats bytes as a table with sixteen columns and their characters beside them, as the reference does. */
+/** Formats bytes as a table with sixteen columns and their characters beside them, as Java Aeron does. */
 
 const COLUMNS = 16;
 const RULE = `+--------+${'-'.repeat(49)}+${'-'.repeat(COLUMNS)}+`;

@@ -34,7 +34,7 @@ const NO_VIEWS = {
 } as const;
 const ATOMIC_ALIGNMENT = 8;
 const INSPECTED_BYTES = 16;
-/** Offsets are int32, as in the reference. Wrap larger memory in parts. */
+/** Offsets are int32, as in Java Aeron. Wrap larger memory in parts. */
 const MAX_CAPACITY = 0x7fffffff;
 
 /** Memory that can be wrapped. */
@@ -366,7 +366,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 
   /**
-   * Writes a string as ASCII, with `?` for other characters, as the reference does.
+   * Writes a string as ASCII, with `?` for other characters, as Java Aeron does.
    *
    * @returns number of bytes written.
    */

@@ -43,7 +43,7 @@ function receive(receiver: CopyBroadcastReceiver): string[] {
 }
 
 describe('BroadcastTransmitter and receivers', () => {
-  it('have the same layout as the reference', () => {
+  it('have the same layout as Java Aeron', () => {
     const { memory, transmitter, receiver } = newPair();
     expect(transmitter.maxMessageLength).toBe(128);
     send(transmitter, 7, 'hello');

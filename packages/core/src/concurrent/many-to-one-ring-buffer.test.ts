@@ -46,7 +46,7 @@ function recordBytes(memory: AtomicBuffer): number {
 }
 
 describe('ManyToOneRingBuffer', () => {
-  it('has the same layout as the reference', () => {
+  it('has the same layout as Java Aeron', () => {
     const { ring, memory } = newRing();
     expect(send(ring, 7, 'hello')).toBe(true);
     expect(send(ring, 8, '')).toBe(true);

@@ -16,7 +16,7 @@ import { text } from './setting-kinds.ts';
 import type { Setting } from './settings.ts';
 
 /**
- * Name of the idle strategy: an alias or the class name of the reference.
+ * Name of the idle strategy: an alias or the class name of Java Aeron.
  *
  * @param defaultName undefined if another setting provides the default.
  * @param thread describes the thread in the documentation.

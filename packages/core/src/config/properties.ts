@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses properties files as the reference's drivers do.
+ * Parses properties files as the Java and C drivers do.
  */
 import { ConfigurationError } from '@aeron/base/internal';
 
@@ -52,7 +52,7 @@ function logicalLines(text: string): LogicalLine[] {
   for (const [index, physical] of text.split(/\r\n|\n|\r/).entries()) {
     const content = physical.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
-    // Within a continued value, the reference's C parser skips empty lines and comments. The Java parser takes a
+    // Within a continued value, Aeron's C parser skips empty lines and comments. The Java parser takes a
     // comment for text.
     if (content === '' || isComment) {
       continue;

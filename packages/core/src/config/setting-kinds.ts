@@ -30,8 +30,8 @@ interface QuantityInfo extends Info<string> {
 type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
 
 /**
- * A setting of the reference that has no effect here. It is accepted and validated, so that a configuration for the
- * reference works. The component must report it at its start, with `ignoredSettingNotices`.
+ * One of Aeron's settings that has no effect here. It is accepted and validated, so that a configuration for
+ * Aeron works. The component must report it at its start, with `ignoredSettingNotices`.
  *
  * @param row has no default, so that a value shows that the user has given one.
  * @param reason completes the sentence "It has no effect here, because …".
@@ -55,14 +55,14 @@ export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<
 }
 
 /**
- * A duration in ms, for the few settings that the reference counts in ms. Options: ms as a number, or a text such as
+ * A duration in ms, for the few settings that Java Aeron counts in ms. Options: ms as a number, or a text such as
  * `'10s'`.
  */
 export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   const setting = quantity(info, parseDurationMs, {
     kind: 'duration',
     expected: `${DURATION_FORMS}, or a number of ms`,
-    format: String, // the reference reads only this form
+    format: String, // Java Aeron reads only this form
     ...readBounds(info, parseDurationMs),
   });
   return Object.freeze({ ...setting, defaultText: info.default });
@@ -185,7 +185,7 @@ export function text<const S extends TextInfo>(info: S): Setting<Unless<S, strin
 }
 
 interface ChoiceInfo<C extends string> extends Info<C> {
-  /** Other accepted spellings, such as the reference's class names. */
+  /** Other accepted spellings, such as Java Aeron's class names. */
   readonly aliases?: Readonly<Record<string, C>>;
 }
 

@@ -6,7 +6,7 @@
 
 /** The properties of a setting that do not depend on its kind. */
 export interface SettingInfo {
-  /** The reference's property name, such as `aeron.timer.interval`. Absent if the setting can only be an option. */
+  /** Aeron's property name, such as `aeron.timer.interval`. Absent if the setting can only be an option. */
   readonly property?: string;
   /** Environment variable, if it does not follow from the property (upper case, `.` replaced by `_`). */
   readonly environment?: string;
@@ -38,7 +38,7 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly bounds: string;
   /** The value if no source has one. */
   readonly defaultValue: V;
-  /** Set for a setting of the reference that is accepted, but has no effect. It says why. */
+  /** Set for one of Aeron's settings that is accepted, but has no effect. It says why. */
   readonly ignoredBecause?: string;
   /** Converts a text to a value. */
   parse(text: string): Parsed<V>;
@@ -115,7 +115,7 @@ export function environmentName(row: SettingInfo): string | undefined {
   return row.environment ?? (row.property === undefined ? undefined : environmentNameOf(row.property));
 }
 
-/** Converts `aeron.timer.interval` to `AERON_TIMER_INTERVAL`, as the reference does. */
+/** Converts `aeron.timer.interval` to `AERON_TIMER_INTERVAL`, as Java Aeron does. */
 export function environmentNameOf(property: string): string {
   return property.toUpperCase().replaceAll('.', '_');
 }

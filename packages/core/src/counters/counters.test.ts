@@ -41,7 +41,7 @@ function labelsOf(reader: CountersReader): string[] {
 }
 
 describe('CountersManager', () => {
-  it('has the same layout as the reference', () => {
+  it('has the same layout as Java Aeron', () => {
     const { manager, metadata, values } = newCounters();
     manager.allocate('first');
     const id = manager.allocate('second', 101, (key) => key.putInt64(0, 42));

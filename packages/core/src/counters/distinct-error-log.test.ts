@@ -45,7 +45,7 @@ describe('DistinctErrorLog', () => {
     log = new DistinctErrorLog(buffer, clock);
   });
 
-  it('has the same layout as the reference', () => {
+  it('has the same layout as Java Aeron', () => {
     const error = new AeronError('MAPPING', 'no memory: length=7');
     expect(entriesOf(buffer)).toEqual([]);
     expect(log.record(error)).toBe(true);

@@ -124,7 +124,7 @@ export class GuardedCounter {
     return this.#reference.counterId;
   }
 
-  /** Whether the id still belongs to the referenced counter. */
+  /** Whether the id still belongs to Aerond counter. */
   get isOurs(): boolean {
     const { metadataBuffer, valuesBuffer } = this.#counters;
     return (

@@ -234,7 +234,7 @@ export async function awaitClaim(
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
-  // The reference gives no sign of life while it starts, so here only its process id can tell.
+  // Java Aeron gives no sign of life while it starts, so here only its process id can tell.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
     throw activeError(path, `another process is starting: pid=${header.pid}`);
   }

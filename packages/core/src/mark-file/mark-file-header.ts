@@ -3,7 +3,7 @@
  * The header of a mark file, as far as its owner is concerned: who owns the server's directory, and whether it still
  * lives.
  *
- * The reference detects an owner by its activity timestamp alone. We also lock the file, and note in unused bytes of
+ * Java Aeron detects an owner by its activity timestamp alone. We also lock the file, and note in unused bytes of
  * the header that we did. If the lock of such an owner is free, then its process has ended, and a restart need not wait
  * until the timestamp is old.
  */
@@ -15,7 +15,7 @@ export interface MarkFileLayout {
   /** Semantic version, int32. 0 until the first start has completed. */
   readonly version: number;
   /**
-   * Last sign of life, epoch ms, int64. -1 after a clean end; the largest int64 while a reference implementation
+   * Last sign of life, epoch ms, int64. -1 after a clean end; the largest int64 while a Java component
    * starts.
    */
   readonly activityTimestamp: number;
@@ -23,7 +23,7 @@ export interface MarkFileLayout {
   readonly startTimestamp: number;
   /** Process id, int64. */
   readonly pid: number;
-  /** 8 bytes that are unused by the reference. */
+  /** 8 bytes that are unused by Java Aeron. */
   readonly lockMark: number;
   /** The distinct error log, up to the end of the file. */
   readonly errorLog: number;
@@ -61,7 +61,7 @@ export class MarkFileHeader {
     return this.#buffer.getInt64Volatile(this.#layout.activityTimestamp);
   }
 
-  /** Whether a reference implementation has claimed the file and not completed its start. */
+  /** Whether a Java component has claimed the file and not completed its start. */
   get isStartingElsewhere(): boolean {
     return this.activityTimestampMs === INT64_MAX_AS_NUMBER;
   }

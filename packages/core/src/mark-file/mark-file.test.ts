@@ -149,7 +149,7 @@ describe('a mark file on a simulated host', () => {
     expect(buffer.getInt64(LAYOUT.activityTimestamp)).toBe(-1);
   });
 
-  describe('of an owner without a lock, such as the reference, or one in another container', () => {
+  describe('of an owner without a lock, such as Java Aeron, or one in another container', () => {
     /** Writes the header of such an owner. */
     async function otherOwner(activityTimestamp: bigint, pid: number): Promise<AtomicBuffer> {
       const { markFile } = await start();

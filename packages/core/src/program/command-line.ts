@@ -81,7 +81,7 @@ export class ProgramExit extends Error {
   }
 }
 
-/** The reference's Java tools take these for help. */
+/** Aeron's Java tools take these for help. */
 const HELP_ALIASES: ReadonlySet<string> = new Set(['-?', '-help']);
 
 /** @throws ProgramExit if there is nothing more to do. */

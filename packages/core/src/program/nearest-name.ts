@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds misspelt names of properties and commands. Programs ignore properties that they do not know, as the reference
+// Finds misspelt names of properties and commands. Programs ignore properties that they do not know, as Java Aeron
 // does, because one properties file can serve a driver, a client and an archive. A name that differs from a known one
 // by a letter or two is a mistake.
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The folder `wake` in the directory of a driver, which the reference ignores. It has one wake pipe for each sleeper,
+ * The folder `wake` in the directory of a driver, which Java Aeron ignores. It has one wake pipe for each sleeper,
  * and a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
  *
  *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │

@@ -31,7 +31,7 @@ void runProgram({
       endInOrder = () => end(undefined);
     });
     signal.addEventListener('abort', () => endInOrder());
-    // As in the reference, the umask decides which other users can be clients. With keys, the messages are meant to be
+    // As in Java Aeron, the umask decides which other users can be clients. With keys, the messages are meant to be
     // secret.
     const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({

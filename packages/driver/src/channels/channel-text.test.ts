@@ -85,7 +85,7 @@ describe('addresses', () => {
     expect(isPrefixEqual(new Uint8Array(4), new Uint8Array(16), 0)).toBe(false);
   });
 
-  it('have the canonical form of the reference', () => {
+  it('have the canonical form of Java Aeron', () => {
     expect(hostAddressText('ff01::fd', undefined)).toBe('ff01:0:0:0:0:0:0:fd');
     expect(hostAddressText('::1', 'lo')).toBe('0:0:0:0:0:0:0:1%lo');
     expect(hostAddressText('10.0.0.1', 'eth0')).toBe('10.0.0.1');

@@ -96,7 +96,7 @@ export function isPrefixEqual(a: Uint8Array, b: Uint8Array, prefixLength: number
 }
 
 /**
- * The format of the reference for canonical forms. IPv6 addresses have all eight groups, as in `0:0:0:0:0:0:0:1`,
+ * Aeron's format for canonical forms. IPv6 addresses have all eight groups, as in `0:0:0:0:0:0:0:1`,
  * followed by the interface name if the address is that of an interface.
  */
 export function hostAddressText(address: string, interfaceName: string | undefined): string {

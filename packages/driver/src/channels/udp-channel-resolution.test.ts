@@ -81,7 +81,7 @@ function addressBytes(address: string): string {
   return String(parseIpAddress(address));
 }
 
-/** What the reference says, in the same form; where this driver differs on purpose, what it says instead. */
+/** What Java Aeron says, in the same form; where this driver differs on purpose, what it says instead. */
 function expectedColumns(columns: string[], actual: UdpChannel): string[] {
   return columns.map((column, index) => {
     const address = /^([0-9a-f.:]+)(?:%lo)? (\d+)$/i.exec(column);
@@ -113,13 +113,13 @@ const TABLE = readFileSync(join(__dirname, 'fixtures', 'udp-channels.tsv'), 'utf
   .filter((line) => line !== '' && !line.startsWith('#'))
   .map((line) => line.split('\t'));
 
-/** Accepted by the reference, which then fails at the socket, or masks with bits that there are not. */
+/** Accepted by Java Aeron, which then fails at the socket, or masks with bits that there are not. */
 const REFUSED_HERE_ONLY = [/ttl=256/, /127\.0\.0\.1\/33/];
 
 describe('the resolution of UDP channels', () => {
   const { resolve } = newWorld();
 
-  it.each(TABLE)('agrees with the reference on %s', (line = '', ...columns) => {
+  it.each(TABLE)('agrees with Java Aeron on %s', (line = '', ...columns) => {
     const isDestination = line.startsWith('D ');
     const uri = isDestination ? line.slice(2) : line;
     if (columns[0] === 'REFUSED' || REFUSED_HERE_ONLY.some((pattern) => pattern.test(uri))) {

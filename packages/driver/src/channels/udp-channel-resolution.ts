@@ -197,7 +197,7 @@ export class UdpChannelResolution {
     return other === undefined ? address : { family, address: other, port: address.port };
   }
 
-  /** As in the reference, a resolved name stays in the text. */
+  /** As in Java Aeron, a resolved name stays in the text. */
   #hostAndPortText({ address, port }: SocketAddress): string {
     const host = this.#endpoint?.target.host ?? '';
     const isName = host !== '' && !host.includes(':') && !/^[\d.]+$/.test(host);
@@ -245,7 +245,7 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
       `multicast data address must be odd: address=${data.address}, because the next one is used for control frames`,
     );
   }
-  // Wraps from 255 to 0 without a carry, as in the reference.
+  // Wraps from 255 to 0 without a carry, as in Java Aeron.
   bytes[last] = (bytes[last] ?? 0) + 1;
   const scope = /%.*$/.exec(data.address)?.[0] ?? '';
   return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
@@ -346,12 +346,12 @@ function unknownParameters(uri: ChannelUri): string[] {
   return unknown;
 }
 
-/** As in the reference, unknown text means no control mode. */
+/** As in Java Aeron, unknown text means no control mode. */
 function controlModeOf(text: string | undefined): ControlMode {
   return text === 'manual' || text === 'dynamic' || text === 'response' ? text : 'none';
 }
 
-/** As in the reference, a negative offset turns timestamps off. */
+/** As in Java Aeron, a negative offset turns timestamps off. */
 function timestampOffset(offset: number | 'reserved' | undefined): number | undefined {
   if (offset === 'reserved') {
     return RESERVED_VALUE_TIMESTAMP_OFFSET;

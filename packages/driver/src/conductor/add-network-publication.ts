@@ -213,7 +213,7 @@ function createNetworkPublication(
   });
 }
 
-/** In the order of the reference, because users see the counter ids. */
+/** In Java Aeron's order, because users see the counter ids. */
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorDependencies,

@@ -63,7 +63,7 @@ export class BaseDependencies {
   readonly revokedClients: RevokedClients;
   /** Number of publications and images. */
   streamCount = 0;
-  /** Number of clients that do not signal, as those of the reference. */
+  /** Number of clients that do not signal, such as Java and C clients. */
   silentClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;

@@ -30,7 +30,7 @@ const CORRELATED_LENGTH = 16;
 /** For messages that are too short to contain one. */
 const UNKNOWN_CORRELATION_ID = 0;
 
-/** A name that takes no longer keeps the order of the ring, as in the reference. */
+/** A name that takes no longer keeps the order of the ring, as in Java Aeron. */
 const NAME_PATIENCE_NS = 100 * NS_PER_MS;
 /** After this time, the error log says what a command is waiting for. */
 const SLOW_NAME_NS = 2000 * NS_PER_MS;

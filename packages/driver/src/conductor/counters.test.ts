@@ -29,7 +29,7 @@ function idOf(scene: NetworkScene, name: string): number {
 }
 
 describe('the counters of the network', () => {
-  it('have the same owners as in the reference, for publications', () => {
+  it('have the same owners as in Java Aeron, for publications', () => {
     const scene = new NetworkScene();
     const { registrationId } = scene.publication(MDC);
     const row = (name: keyof typeof DRIVER_COUNTERS, ownerId: number) => [
@@ -54,7 +54,7 @@ describe('the counters of the network', () => {
     });
   });
 
-  it('have the same owners as in the reference, for images', () => {
+  it('have the same owners as in Java Aeron, for images', () => {
     const scene = new NetworkScene();
     const other = CLIENT + 1;
     const first = scene.subscription(`${ENDPOINT}|cc=cubic`);

@@ -179,7 +179,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const stateIndex = stateSlots.allocate();
     keep({ close: () => stateSlots.free(stateIndex) });
     const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
-    // As in the reference, without brackets around IPv6 addresses.
+    // As in Java Aeron, without brackets around IPv6 addresses.
     const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
     const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
     const { terms, termLength } = log;
@@ -217,7 +217,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
   });
 }
 
-/** In the order of the reference, because users see the counter ids. Congestion control may add its own counters. */
+/** In Java Aeron's order, because users see the counter ids. Congestion control may add its own counters. */
 function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: Keep) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;

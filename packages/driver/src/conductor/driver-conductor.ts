@@ -65,7 +65,7 @@ export class DriverConductor implements Agent {
       () => this.#commands.doWork(),
       () => dependencies.logMemories.doWork(clock.now),
     ];
-    // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
+    // In Java Aeron's order: the resources of a client are released in the tick that finds the client gone.
     const ticked = [
       dependencies.clients,
       dependencies.publicationLinks,

@@ -100,7 +100,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Logs in the format of the reference. */
+  /** Logs in Aeron's format. */
   protected log(event: `${'SEND' | 'RECEIVE'}_CHANNEL_${'CREATION' | 'CLOSE'}`, channel: UdpChannel): void {
     const { events } = this.dependencies;
     if (events.isOn[event]) {

@@ -53,7 +53,7 @@ function receiveTo(scene: NetworkScene, image: SceneImage, from: number, to: num
 }
 
 describe('an image', () => {
-  it('is created for the subscribers of its stream, with counters in the order of the reference', () => {
+  it('is created for the subscribers of its stream, with counters in the order of Java Aeron', () => {
     const scene = new NetworkScene();
     const subscriptions = [scene.subscription(), scene.subscription(), scene.subscription(ENDPOINT, { streamId: 5 })];
     const before = scene.labels().length;

@@ -55,7 +55,7 @@ describe('with many idle publications', () => {
 });
 
 describe('adding a network publication', () => {
-  it('opens sockets, creates log and counters in the order of the reference, notifies the sender, then the client', () => {
+  it('opens sockets, creates log and counters in the order of Java Aeron, notifies the sender, then the client', () => {
     const scene = new NetworkScene();
     const events = scene.addPublication();
     expect(namesOf(events)).toEqual(['ON_COUNTER_READY', 'ON_PUBLICATION_READY']);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings that the driver corrects with a warning instead of refusing to start, as the reference does. Pure. */
+/** Settings that the driver corrects with a warning instead of refusing to start, as Java Aeron does. Pure. */
 import { formatDurationNs, ignoredSettingNotices } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';

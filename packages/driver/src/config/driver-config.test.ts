@@ -15,7 +15,7 @@ function resolve(options: DriverOptions = {}, environment: Record<string, string
 }
 
 describe('the settings of the driver', () => {
-  it('have the defaults of the reference', () => {
+  it('have the defaults of Java Aeron', () => {
     expect(resolve()).toMatchObject({
       aeronDirectoryName: '/dev/shm/aeron-ann',
       dirDeleteOnStart: false,
@@ -51,7 +51,7 @@ describe('the settings of the driver', () => {
     });
   });
 
-  it('have the defaults of the reference for the network', () => {
+  it('have the defaults of Java Aeron for the network', () => {
     expect(resolve()).toMatchObject({
       publicationTermBufferLength: 16 * 1024 * 1024,
       mtuLength: 1408,
@@ -101,7 +101,7 @@ describe('the settings of the driver', () => {
     expect(nameResolverKind(resolve())).toBe('default');
   });
 
-  it('accept the class names and symbols of the reference', () => {
+  it('accept the class names and symbols of Java Aeron', () => {
     const config = resolve(
       {},
       {
@@ -145,11 +145,11 @@ describe('the settings of the driver', () => {
     ).toBe('csv_table');
   });
 
-  it('result in a CnC file with the length of the reference', () => {
+  it('result in a CnC file with the length of Java Aeron', () => {
     expect(cncFileLength(resolve())).toBe(48_238_592);
   });
 
-  it('are found by the names of the reference', () => {
+  it('are found by the names of Aeron', () => {
     const properties = Object.values(driverSettings.rows).map((row) => row.property);
     expect(properties.every((name) => name?.startsWith('aeron.'))).toBe(true);
     expect(new Set(properties).size).toBe(properties.length);

@@ -51,7 +51,7 @@ export const driverSettings = joinSettings(
   lossSettings,
 );
 
-/** Settings as users write them. Each one also has the property and the environment variable of the reference. */
+/** Settings as users write them. Each one also has the property and the environment variable of Java Aeron. */
 export type DriverOptions = SettingsOptions<typeof driverSettings>;
 
 type Resolved = SettingsConfig<typeof driverSettings>;

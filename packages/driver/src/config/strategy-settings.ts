@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Settings for flow control and congestion control. The reference's class and symbol names are other spellings of a
+ * Settings for flow control and congestion control. Java Aeron's class and symbol names are other spellings of a
  * choice.
  */
 import {

@@ -81,7 +81,7 @@ export const subscriptionSettings = settingsTable(
     nakUnicastAllGaps: boolean({
       property: 'aeron.driver.nak.unicast.all.gaps',
       default: true,
-      doc: 'Whether a unicast receiver requests all gaps at the same time. Otherwise it requests one gap after the other, like the reference.',
+      doc: 'Whether a unicast receiver requests all gaps at the same time. Otherwise it requests one gap after the other, like Java Aeron.',
     }),
     nakMulticastGroupSize: integer({
       property: 'aeron.nak.multicast.group.size',

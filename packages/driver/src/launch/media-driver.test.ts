@@ -77,7 +77,7 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
-  it('reports a setting of the reference that it ignores', async () => {
+  it('reports a setting of Aeron that it ignores', async () => {
     const notices: string[] = [];
     const driver = await launch(newWorld().platform, {
       properties: { 'aeron.unicast.flow.control.strategy': 'io.aeron.driver.UnicastFlowControl' },

@@ -31,7 +31,7 @@ export class DefaultNameResolver implements NameResolver {
     return name;
   }
 
-  /** As in the reference, an empty host is the loopback address. */
+  /** As in Java Aeron, an empty host is the loopback address. */
   resolve(host: string): NameResolution {
     return host === '' ? settledResolution(LOOPBACK) : new SystemResolution(this.#platform, host);
   }

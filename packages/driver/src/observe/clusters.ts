@@ -24,7 +24,7 @@ export interface Cluster {
 }
 
 /**
- * Most clusters have the cluster id 0, so the incarnation id tells them apart. The members of the reference have none.
+ * Most clusters have the cluster id 0, so the incarnation id tells them apart. Java members have none.
  * If two of those have the same member id, nothing says which belong together, and each is shown alone.
  */
 export function clustersOf(drivers: readonly DriverState[]): Cluster[] {

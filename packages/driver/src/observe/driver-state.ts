@@ -19,7 +19,7 @@ export interface Count extends Reading {
 export interface ClientState {
   readonly id: number;
   readonly name: string;
-  /** Clients of the reference do not publish it. */
+  /** Java and C clients do not publish it. */
   readonly pid: number | null;
 }
 
@@ -43,7 +43,7 @@ export interface StreamState {
   /** Published, or received without gaps. */
   readonly position: Reading;
   readonly naks: Count;
-  /** Memory that its log holds. Null if the driver does not tell, as those of the reference. */
+  /** Memory that its log holds. Null if the driver does not tell, as with the Java and C drivers. */
   readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
 }
@@ -108,7 +108,7 @@ export interface ArchiveState {
 
 export interface MemberState {
   readonly clusterId: number;
-  /** The same for all members of one cluster. Null for the reference, and until a new member has joined. */
+  /** The same for all members of one cluster. Null for Java members, and until a new member has joined. */
   readonly incarnationId: string | null;
   readonly memberId: number | null;
   readonly role: string;

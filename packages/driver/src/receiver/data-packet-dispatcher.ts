@@ -196,7 +196,7 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in the reference, this
+   * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in Java Aeron, this
    * also applies to a SETUP of an existing image.
    * @cold
    */

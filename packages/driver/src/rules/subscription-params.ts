@@ -88,7 +88,7 @@ function sessionId(uri: ChannelUri): number | undefined {
   return typeof value === 'string' ? refuseChannel(uri, `invalid session-id=${value}, must be a 32-bit number`) : value;
 }
 
-/** As in the reference, any text but `true` and `infer` is false. */
+/** As in Java Aeron, any text but `true` and `infer` is false. */
 function group(uri: ChannelUri, defaultValue: GroupConsideration): GroupConsideration {
   const text = uri.get('group');
   if (text === undefined) {

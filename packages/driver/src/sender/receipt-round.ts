@@ -5,7 +5,7 @@
  * ADR 176.
  *
  * - Our receivers answer a probe with a status message for all that they have received.
- * - Those of the reference only return the RTT request. But a heartbeat makes them send a NAK if anything is missing.
+ * - Java and C receivers only return the RTT request. But a heartbeat makes them send a NAK if anything is missing.
  *   So many replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
@@ -19,7 +19,7 @@ import type { StreamOutput } from './stream-output.ts';
 
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
-/** They take longer than the delays after which a receiver of the reference sends and repeats a NAK. */
+/** They take longer than the delays after which a Java or C receiver sends and repeats a NAK. */
 const QUIET_REPLY_COUNT = 25;
 /** A receiver that ends after it has ignored probes for this long has lost the sender. It has not left by choice. */
 const SILENCE_NS = 2e9;

@@ -62,7 +62,7 @@ describe('the system counters', () => {
 });
 
 describe('a counter of a stream', () => {
-  it('has label, key, owner and registration of the reference', () => {
+  it('has label, key, owner and registration of Java Aeron', () => {
     const manager = newManager();
     const counter = newStreamCounter(manager, DRIVER_COUNTERS.PUBLISHER_LIMIT, 99, STREAM);
     expect(manager.getCounterLabel(counter.id)).toBe('pub-lmt: 42 -7 1001 aeron:ipc?alias=?');

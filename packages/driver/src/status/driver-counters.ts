@@ -85,7 +85,7 @@ function newOwnedCounter(
   return new AtomicCounter(counters.valuesBuffer, counterId, counters);
 }
 
-/** As in the reference, other characters are replaced with `?`. */
+/** As in Java Aeron, other characters are replaced with `?`. */
 function asciiBytes(label: string): Uint8Array {
   return Buffer.from(label.replace(/\P{ASCII}/gu, '?'), 'latin1');
 }
@@ -139,7 +139,7 @@ export function showBoundAddress(counters: CountersManager, counter: AtomicCount
   counter.set(ChannelEndpointStatus.ACTIVE);
 }
 
-/** The format of the reference: `address:port`, with brackets around IPv6 addresses. */
+/** Aeron's format: `address:port`, with brackets around IPv6 addresses. */
 export function formatSocketAddress({ family, address, port }: SocketAddress): string {
   const scope = /%(.*)$/.exec(address)?.[1];
   return family === 'IPv6' ? `[${hostAddressText(address.replace(/%.*$/, ''), scope)}]:${port}` : `${address}:${port}`;

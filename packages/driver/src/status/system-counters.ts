@@ -88,7 +88,7 @@ function labelSuffixes(config: SystemCounterConfig): Partial<Record<SystemCounte
   };
 }
 
-// A counter that shows how the driver sends and receives datagrams. The reference has no such counter.
+// A counter that shows how the driver sends and receives datagrams. Java Aeron has no such counter.
 
 export const DATAGRAM_TRANSPORT_COUNTER = {
   typeId: 10_001,

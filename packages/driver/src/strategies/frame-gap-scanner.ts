@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Finds gaps in a term while the receiver may be writing to it. The receiver writes the payload of a packet first and
- * the length of its first frame last, so bytes other than zero do not yet prove that a frame is there. The reference
+ * the length of its first frame last, so bytes other than zero do not yet prove that a frame is there. Java Aeron
  * scans the same gap again in the next pass and corrects such a mistake. This scanner continues behind the gap, so it
  * must be right the first time: a gap ends only where a valid frame header contains its own term offset. Runs in the
  * conductor.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A stream from a sender that resends as the reference's does, over a path that loses data and NAKs, to a receiver with
+ * A stream from a sender that resends as Java Aeron's does, over a path that loses data and NAKs, to a receiver with
  * either detector: everything arrives, nothing is sent again more often than the path allows, and losses are repaired
  * side by side.
  */

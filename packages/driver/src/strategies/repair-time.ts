@@ -8,7 +8,7 @@
  */
 
 /**
- * Estimate before the first measurement: the time for which the reference's sender ignores NAKs for data it has just
+ * Estimate before the first measurement: the time for which the Java sender ignores NAKs for data it has just
  * resent.
  */
 export const UNMEASURED_REPAIR_NS = 10_000_000;

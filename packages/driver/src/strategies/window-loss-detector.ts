@@ -2,7 +2,7 @@
 /**
  * Requests all gaps of the current term of an image in parallel, for a stream with one receiver. Runs in the conductor.
  *
- * The reference's sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while
+ * The Java sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while
  * (its linger), and answers a NAK for any other range at once. A receiver that requests several ranges must therefore
  * wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The rules:
  *
@@ -11,11 +11,11 @@
  * - Retransmissions arrive in the order of the NAKs. So when one arrives, those for earlier NAKs are lost and are
  *   requested again at once, or after the extra time if frames arrive out of order.
  * - The NAK for a single gap is repeated after the configured retry delay, then after twice that time, and so on. A
- *   sender that got the first NAK ignores the repetition. The reference repeats its one NAK at a constant delay. Here
+ *   sender that got the first NAK ignores the repetition. Java Aeron repeats its one NAK at a constant delay. Here
  *   that would do harm: if NAKs arrive out of order, the sender remembers another range than the receiver expects, and
  *   answers each of them.
  * - A gap whose repair takes longer than usual on this path is requested again. The interval doubles each time, up to
- *   the interval at which the reference's sender would answer.
+ *   the interval at which the Java sender would answer.
  * - The sender ignores a repeated NAK for the range that it resent last. So the receiver first sends a NAK for 32 bytes
  *   at the start of the frame behind the gap. No frame fits into that range, so the sender resends nothing but now
  *   remembers that range instead.
@@ -197,7 +197,7 @@ export class WindowLossDetector implements ImageLossDetector {
     const { lastEnd } = this;
     const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;
     if (!isUseful || lastEnd >= this.scannedOffset || termBuffer.getInt32(lastEnd) <= 0) {
-      return true; // continue as the reference does
+      return true; // continue as Java Aeron does
     }
     if (!this.requests.requestAgain(this.termId, lastEnd, FORGET_LENGTH)) {
       return false;

@@ -25,7 +25,7 @@ const header = (ageMs: number) => {
 };
 
 describe('aeron-stat in a pipe', () => {
-  it('prints one snapshot in the format of the reference', async () => {
+  it('prints one snapshot in the format of Aeron', async () => {
     const text = await harness.textOf(aeronStat(harness.call(), ONCE));
     expect(text.split('\n')).toEqual([
       header(0),

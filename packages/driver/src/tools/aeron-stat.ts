@@ -88,7 +88,7 @@ function linesOf({ severity, text, advice }: Finding): string[] {
   return ['', `${severity}: ${text}`, `  ${advice}`];
 }
 
-// The `name=value` arguments of aeron-stat, compatible with the reference's Java tool. Pure.
+// The `name=value` arguments of aeron-stat, compatible with Aeron's Java tool. Pure.
 
 /** The parsed arguments. Missing ones are undefined. */
 export interface StatArguments {
@@ -129,7 +129,7 @@ export function parseWatch(text: string): boolean {
 }
 
 /**
- * A number without a unit is seconds, as in the reference.
+ * A number without a unit is seconds, as in Java Aeron.
  *
  * @throws AeronError INVALID_ARGUMENT unless the delay is above 0.
  */

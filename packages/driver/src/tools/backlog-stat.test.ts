@@ -78,7 +78,7 @@ describe('backlog-stat', () => {
     ]);
   });
 
-  it('omits IPC subscribers by default, like the reference', async () => {
+  it('omits IPC subscribers by default, like Java Aeron', async () => {
     const short = [
       'sessionId=3 streamId=1001 channel=aeron:ipc : ',
       '┌─for publisher 5 the last sampled position is 1000 (~4000 bytes before back-pressure)',

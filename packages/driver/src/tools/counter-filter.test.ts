@@ -23,7 +23,7 @@ describe('a filter of counters', () => {
   it.each([
     ['type=^1$', ['pub-lmt']],
     ['type=^1', ['pub-lmt', 'rcv-cc-cubic-rtt', 'snd-naks-received', 'client-heartbeat']],
-    // A pattern does not apply to types without that field, as in the reference.
+    // A pattern does not apply to types without that field, as in Java Aeron.
     ['identity=^5[12]$', ['pub-lmt', 'rcv-cc-cubic-rtt', 'snd-naks-received', 'snd-channel', 'client-heartbeat']],
     ['identity=^44$', ['Status', 'snd-naks-received', 'snd-channel', 'client-heartbeat']],
   ])('%s', async (argument, expected) => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens the command-and-control file of a driver, of this or the reference implementation, for reading or for one
+ * Opens the command-and-control file of a driver, whether ours, Java or C, for reading or for one
  * write. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';

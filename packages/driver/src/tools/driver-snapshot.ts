@@ -90,7 +90,7 @@ export async function takeSnapshot(call: DriverFileCall): Promise<DriverSnapshot
   }
 }
 
-/** Age of the driver's last heartbeat, calculated like the reference. */
+/** Age of the driver's last heartbeat, calculated like Java Aeron. */
 export function heartbeatAgeMs({ timestampMs, heartbeatMs }: DriverSnapshot): number {
   return timestampMs - heartbeatMs;
 }

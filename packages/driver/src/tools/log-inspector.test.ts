@@ -46,7 +46,7 @@ const nothing = (offset: number) =>
   'term-id=0 reserved-value=0}';
 
 describe('log-inspector', () => {
-  it('prints metadata, tails and every frame in the format of the reference', async () => {
+  it('prints metadata, tails and every frame in the format of Aeron', async () => {
     const { harness } = harnessWithLog('ABC', 'a longer message');
     expect(await inspect(harness)).toEqual([
       RULE,

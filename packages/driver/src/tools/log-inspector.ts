@@ -84,7 +84,7 @@ function tailLine({ termOffset, termId, rawTail, position }: TailInfo, index: nu
   return `Index ${index} Term Meta Data termOffset=${termOffset} termId=${termId} rawTail=${rawTail} position=${position}`;
 }
 
-/** A frame header in the format of the reference. */
+/** A frame header in Aeron's format. */
 function headerText(header: DataHeaderFlyweight): string {
   const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
   return (

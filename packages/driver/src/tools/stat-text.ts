@@ -60,7 +60,7 @@ export function statDocument(snapshot: DriverSnapshot): object {
 }
 
 // Selects the counters that aeron-stat shows. Pure. Patterns are regular expressions that can match any part of the
-// text. A pattern does not apply to counter types without that field, as in the reference.
+// text. A pattern does not apply to counter types without that field, as in Java Aeron.
 //
 // ```
 //               type  identity          session  stream  channel

@@ -72,7 +72,7 @@ describe('times', () => {
     expect(formatTimestamp(-(2 ** 63))).toMatch(/^-271821-04-/);
   });
 
-  it('have the format of the reference', () => {
+  it('have the format of Aeron', () => {
     expect(formatTimestamp(1_700_000_000_007)).toMatch(/^2023-11-1[45] \d\d:\d\d:\d\d\.007[+-]\d{4}$/);
     expect(formatLongDate(1_700_000_000_007)).toMatch(/^(Tue|Wed) Nov 1[45] \d\d:\d\d:20 \S+ 2023$/);
   });

@@ -3,7 +3,7 @@
 
 import { jsonText } from '@aeron/core/internal';
 
-// Formats times like the reference's tools, in the local time zone. Pure except for the time zone.
+// Formats times like the Java tools, in the local time zone. Pure except for the time zone.
 
 const CALENDAR_LIMIT_MS = 8.64e15;
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];

@@ -9,8 +9,8 @@ const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
 const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 
 /**
- * The term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so those of the
- * reference would take 288 MiB on a leader with one busy client. See ADR 246.
+ * The term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so those of Java
+ * Aeron would take 288 MiB on a leader with one busy client. See ADR 246.
  *
  * @param totalSpace of the file system of the driver's directory, in bytes.
  */

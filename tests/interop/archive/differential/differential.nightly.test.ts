@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, this feature is tested by interop/archive/operations and refusals.
 /**
- * The same seeded random steps on our archive and on the reference's. After each step their responses, signals,
+ * The same seeded random steps on our archive and on Java Aeron's. After each step their responses, signals,
  * catalogs, replays, segment files and error logs must be equal. AERON_DIFFERENTIAL_SEEDS=1-500 chooses other seeds.
  */
 import { rmSync } from 'node:fs';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
-import { NEWEST_VERSION, REFERENCE_VERSION } from '../../support/reference-versions.ts';
+import { JAVA_AERON_VERSION, NEWEST_VERSION } from '../../support/java-versions.ts';
 import { type ArchiveKind, startArchive } from '../support/archives.ts';
 import { ObservedArchive } from './observed-archive.ts';
 import { RandomSteps } from './random-steps.ts';
@@ -59,18 +59,18 @@ function* stepsOf(seed: number, archive: { readonly state: State }): Generator<S
   yield* recordings.map(({ recordingId }) => send({ name: 'PurgeRecordingRequest', recordingId }));
 }
 
-async function compare(seed: number, ours: ObservedArchive, reference: ObservedArchive): Promise<void> {
+async function compare(seed: number, ours: ObservedArchive, java: ObservedArchive): Promise<void> {
   const transcript: string[] = [];
-  for (const step of stepsOf(seed, reference)) {
-    const [actual, expected] = await Promise.all([ours.take(step), reference.take(step)]);
+  for (const step of stepsOf(seed, java)) {
+    const [actual, expected] = await Promise.all([ours.take(step), java.take(step)]);
     transcript.push(
       inspect(step, { depth: 3, breakLength: Number.POSITIVE_INFINITY }),
       ...expected.messages.map((line) => `  ${line}`),
     );
     if (!isDeepStrictEqual(actual, { ...expected, failure: undefined })) {
-      const errors = [...ours.directory.lastErrors, ...reference.directory.lastErrors];
+      const errors = [...ours.directory.lastErrors, ...java.directory.lastErrors];
       process.stderr.write(
-        `seed ${seed}, with the answers of the reference:\n${[...transcript, ...errors].join('\n')}\nend of seed ${seed}\n`,
+        `seed ${seed}, with the answers of Java Aeron:\n${[...transcript, ...errors].join('\n')}\nend of seed ${seed}\n`,
       );
       expect(actual).toEqual(expected);
       throw new Error(`both archives: ${expected.failure}`);
@@ -79,9 +79,9 @@ async function compare(seed: number, ours: ObservedArchive, reference: ObservedA
 }
 
 // Our archive follows the newest release. Older ones have other codes and texts.
-const describeWithNewest = REFERENCE_VERSION === NEWEST_VERSION ? describe : describe.skip;
+const describeWithNewest = JAVA_AERON_VERSION === NEWEST_VERSION ? describe : describe.skip;
 
-describeWithNewest('our archive and that of the reference behave alike', () => {
+describeWithNewest('our archive and that of Java Aeron behave alike', () => {
   afterAll(stop);
 
   it.each(Array.from({ length: last - first + 1 }, (_, index) => first + index))(
@@ -90,7 +90,7 @@ describeWithNewest('our archive and that of the reference behave alike', () => {
       if (seed % SEEDS_PER_START === 0) {
         await stop();
       }
-      archives ??= [await start('node'), await start('reference')];
+      archives ??= [await start('node'), await start('java')];
       try {
         await compare(seed, ...archives);
       } catch (error) {

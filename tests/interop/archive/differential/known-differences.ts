@@ -113,7 +113,7 @@ function extendsPurgedRecording(step: Step, { subscriptions, recordings }: State
   );
 }
 
-/** Here the outcome depends on timing in the reference as well, or the test can't tell when it is complete. */
+/** Here the outcome depends on timing in Java Aeron as well, or the test can't tell when it is complete. */
 const RACES: Rules = {
   'images that appear together, or between requests': ({ is, request, state, isAlone }) =>
     is(RECORD) && state.publications.filter(({ streamId }) => streamId === request.streamId).length > Number(isAlone),

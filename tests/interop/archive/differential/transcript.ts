@@ -29,7 +29,7 @@ export class Transcript {
     if (!isOrdered) {
       lines.sort((left, right) => Number.parseInt(left, 10) - Number.parseInt(right, 10));
     }
-    // The reference keeps these in hash tables.
+    // Java Aeron keeps these in hash tables.
     for (const pattern of [/ STOP /, / subscription #/]) {
       const sorted = lines.filter((line) => pattern.test(line)).sort();
       lines.splice(0, lines.length, ...lines.map((line) => (pattern.test(line) ? (sorted.shift() ?? '') : line)));

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs archive-tool as it ships and the reference's ArchiveTool. */
+/** Runs archive-tool as it ships and the Java ArchiveTool. */
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { peerArguments } from '../../support/reference-jar.ts';
-import { ARCHIVE_VERSION, sharedHost } from './reference-host.ts';
+import { peerArguments } from '../../support/java-jar.ts';
+import { ARCHIVE_VERSION, sharedHost } from './java-host.ts';
 
 export interface ToolResult {
   readonly status: number | null;
@@ -22,7 +22,7 @@ export const nodeTool: ArchiveTool = (directory, command) => {
 };
 
 /** For commands that succeed. */
-export const referenceTool: ArchiveTool = async (directory, command) => {
+export const javaTool: ArchiveTool = async (directory, command) => {
   const peer = await (await sharedHost()).connect();
   try {
     const [printed = ''] = await peer.call('archive-tool', directory, ...command.split(' '));
@@ -33,7 +33,7 @@ export const referenceTool: ArchiveTool = async (directory, command) => {
 };
 
 /** The same in a process of its own, which a command that fails ends. */
-export const referenceToolAlone: ArchiveTool = (directory, command) => {
+export const javaToolAlone: ArchiveTool = (directory, command) => {
   const options = peerArguments(ARCHIVE_VERSION).slice(0, -1);
   return run('java', [...options, 'io.aeron.archive.ArchiveTool', directory, ...command.split(' ')]);
 };

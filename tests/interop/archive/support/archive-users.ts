@@ -4,13 +4,13 @@
 import { freePort } from '../../../support/ports.ts';
 import { LONG_TIMEOUT_MS } from '../../../support/timeouts.ts';
 import type { InteropClient } from '../../support/interop-client.ts';
+import { JavaClient } from '../../support/java-client.ts';
 import { NodeClient } from '../../support/node-client.ts';
-import { ReferenceClient } from '../../support/reference-client.ts';
 import type { ArchiveOperations } from './archive-operations.ts';
 import type { InteropArchive } from './archives.ts';
+import { JavaArchiveClient } from './java-archive-client.ts';
+import { sharedHost } from './java-host.ts';
 import { NodeArchiveClient } from './node-archive-client.ts';
-import { ReferenceArchiveClient } from './reference-archive-client.ts';
-import { sharedHost } from './reference-host.ts';
 
 const MESSAGE_TIMEOUT_MS = 30_000;
 const IPC_CONTROL_CHANNEL = 'aeron:ipc?term-length=64k';
@@ -58,7 +58,7 @@ export async function responseAddress(archive: InteropArchive): Promise<ArchiveA
   return { ...remoteAddress(archive), responseChannel };
 }
 
-export type ArchiveUserKind = 'node' | 'reference';
+export type ArchiveUserKind = 'node' | 'java';
 
 export async function connectArchiveUser(
   kind: ArchiveUserKind,
@@ -66,7 +66,7 @@ export async function connectArchiveUser(
   options: ArchiveClientOptions = {},
 ): Promise<ArchiveUser> {
   const all = { timeoutMs: MESSAGE_TIMEOUT_MS, ...options };
-  return kind === 'node' ? connectNode(address, all) : connectReference(address, all);
+  return kind === 'node' ? connectNode(address, all) : connectJava(address, all);
 }
 
 async function connectNode(address: ArchiveAddress, options: ArchiveClientOptions): Promise<ArchiveUser> {
@@ -79,13 +79,13 @@ async function connectNode(address: ArchiveAddress, options: ArchiveClientOption
   }
 }
 
-async function connectReference(address: ArchiveAddress, options: ArchiveClientOptions): Promise<ArchiveUser> {
+async function connectJava(address: ArchiveAddress, options: ArchiveClientOptions): Promise<ArchiveUser> {
   const peer = await (await sharedHost()).connect();
   try {
     await peer.call('connect', address.aeronDirectory, LONG_TIMEOUT_MS);
     return {
-      client: new ReferenceClient(peer),
-      archive: await ReferenceArchiveClient.connect(peer, address, options),
+      client: new JavaClient(peer),
+      archive: await JavaArchiveClient.connect(peer, address, options),
     };
   } catch (error) {
     await peer.stop();

@@ -8,9 +8,9 @@ import { freePort } from '../../../support/ports.ts';
 import { LONG_TIMEOUTS } from '../../../support/timeouts.ts';
 import { freshDirectory } from '../../support/driver-directories.ts';
 import { eventually } from '../../support/wait.ts';
-import { ReferenceHost, sharedHost } from './reference-host.ts';
+import { JavaHost, sharedHost } from './java-host.ts';
 
-export type ArchiveKind = 'node' | 'reference';
+export type ArchiveKind = 'node' | 'java';
 
 /** What both implementations are told with the same property names. */
 const DEFAULT_SETTINGS = {
@@ -30,7 +30,7 @@ export interface InteropArchive {
   readonly archiveId: bigint;
   /** Ends archive and driver in order; the archive's directory stays. */
   close(): Promise<void>;
-  /** Kills their process; the archive's directory stays. An archive of the reference must have a process of its own. */
+  /** Kills their process; the archive's directory stays. A Java archive must have a process of its own. */
   kill(): Promise<void>;
 }
 
@@ -54,7 +54,7 @@ export async function startArchive(kind: ArchiveKind, start: ArchiveStart = {}):
   const place = { kind, aeronDirectory, archiveDirectory, controlChannel };
   return kind === 'node'
     ? startNodeArchive(place, settings)
-    : startReferenceArchive(place, settings, start.hasOwnProcess === true);
+    : startJavaArchive(place, settings, start.hasOwnProcess === true);
 }
 
 type Place = Pick<InteropArchive, 'kind' | 'aeronDirectory' | 'archiveDirectory' | 'controlChannel'>;
@@ -90,14 +90,14 @@ async function startNodeArchive(place: Place, settings: Readonly<Record<string, 
   };
 }
 
-async function startReferenceArchive(
+async function startJavaArchive(
   place: Place,
   settings: Readonly<Record<string, string>>,
   hasOwnProcess: boolean,
 ): Promise<InteropArchive> {
   const { aeronDirectory, archiveDirectory } = place;
   const properties = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
-  const ownHost = hasOwnProcess ? await ReferenceHost.start() : undefined;
+  const ownHost = hasOwnProcess ? await JavaHost.start() : undefined;
   const peer = await (ownHost ?? (await sharedHost())).connect();
   const close = async (): Promise<void> => {
     await peer.stop();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveError } from '@aeron/archive';
-import { RefusalByReference } from '../../support/reference-peer.ts';
+import { RefusalByJava } from '../../support/java-peer.ts';
 
 /** Why an archive refuses a request. */
 export interface Refusal {
@@ -17,8 +17,8 @@ export async function refusalBy(operation: Promise<unknown>): Promise<Refusal> {
     if (error instanceof ArchiveError) {
       return { errorCode: error.errorCode, text: error.message };
     }
-    const errorCode = error instanceof RefusalByReference ? /errorCode=(\w+)/.exec(error.message)?.[1] : undefined;
-    if (error instanceof RefusalByReference && errorCode !== undefined) {
+    const errorCode = error instanceof RefusalByJava ? /errorCode=(\w+)/.exec(error.message)?.[1] : undefined;
+    if (error instanceof RefusalByJava && errorCode !== undefined) {
       return { errorCode, text: error.message };
     }
     throw error;

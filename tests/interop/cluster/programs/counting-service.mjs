@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers each message with its number in the log and its text, as the reference's CountingService does. The number
+// Answers each message with its number in the log and its text, as the Java CountingService does. The number
 // survives in snapshots.
 export function createService() {
   let count = 0;
@@ -13,7 +13,7 @@ export function createService() {
       count++;
       session?.send(`${count}:${buffer.getAscii(offset, length)}`);
     },
-    // Under a module of the reference, the container must write it before it acknowledges.
+    // Under a Java module, the container must write it before it acknowledges.
     onTakeSnapshot: () => ({ inBackground: [String(count)] }),
   };
 }

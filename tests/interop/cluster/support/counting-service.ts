@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A service that numbers the messages of the log. It answers as the reference's service of these tests does, and keeps
+ * A service that numbers the messages of the log. It answers as the Java service of these tests does, and keeps
  * its state in snapshots.
  */
 

@@ -4,16 +4,16 @@
  */
 import { ClusterClient, type ClusterClientOptions, ClusterTool } from '@aeron/cluster';
 import type { ClusterNodes } from '../../../support/cluster-nodes.ts';
-import { ReferencePeer } from '../../support/reference-peer.ts';
-import { CLUSTER_VERSION, type NodeKind, startMixedNodes, untilLevel } from './reference-nodes.ts';
+import { JavaPeer } from '../../support/java-peer.ts';
+import { CLUSTER_VERSION, type NodeKind, startMixedNodes, untilLevel } from './java-nodes.ts';
 
 export class ToolStage implements AsyncDisposable {
   readonly nodes: ClusterNodes;
-  readonly peer: ReferencePeer;
+  readonly peer: JavaPeer;
   /** The cluster directory of the node. */
   readonly directory: string;
 
-  private constructor(nodes: ClusterNodes, peer: ReferencePeer) {
+  private constructor(nodes: ClusterNodes, peer: JavaPeer) {
     this.nodes = nodes;
     this.peer = peer;
     this.directory = nodes.directory(0, 'cluster');
@@ -22,7 +22,7 @@ export class ToolStage implements AsyncDisposable {
   static async start(kind: NodeKind, properties: Readonly<Record<string, string>> = {}): Promise<ToolStage> {
     return new ToolStage(
       await startMixedNodes([kind], { properties }),
-      await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer'),
+      await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer'),
     );
   }
 
@@ -35,7 +35,7 @@ export class ToolStage implements AsyncDisposable {
     return `${code} ${lines.join('\n')}`.trim();
   };
 
-  readonly reference = async (directory: string, command: string, ...args: string[]): Promise<string> => {
+  readonly java = async (directory: string, command: string, ...args: string[]): Promise<string> => {
     const [hex = ''] = await this.peer.call(
       'cluster-tool',
       this.nodes.directory(0, 'driver'),
@@ -43,7 +43,7 @@ export class ToolStage implements AsyncDisposable {
       command,
       ...args,
     );
-    // The reference fails with 255, and all our programs with 1 (ADR 250).
+    // Java Aeron fails with 255, and all our programs with 1 (ADR 250).
     return Buffer.from(hex, 'hex')
       .toString()
       .trim()

@@ -105,5 +105,5 @@ export const backupOrigin = message(
     diskId: i64.at(16).about('Tells the directory of the member from one with the same path on another machine.'),
     directory: varBytes.about('The path of the directory that has the files of the services, in UTF-8.'),
   },
-  { doc: 'Precedes a BackupResponse. The reference does not have this message, and skips it.' },
+  { doc: 'Precedes a BackupResponse. Java Aeron does not have this message, and skips it.' },
 );

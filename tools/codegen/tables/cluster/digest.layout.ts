@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout table for divergence detection. The reference does not have these messages and skips them. See ADR 67. */
+/** Layout table for divergence detection. Java Aeron does not have these messages and skips them. See ADR 67. */
 import { boolean32, i32, i64, message } from '../../sbe-rows.ts';
 import { cluster } from './common.layout.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of messages that the reference does not have. Their template ids begin at 1000. The reference skips
+ * Layout tables of messages that Java Aeron does not have. Their template ids begin at 1000. A Java member skips
  * unknown template ids of the cluster's schema, so the sender must not rely on an answer. See ADR 62.
  */
 import { ascii, boolean32, exact64, group, i32, i64, message } from '../../sbe-rows.ts';
@@ -50,7 +50,7 @@ export const diskReport = message(
     termBufferLength: i32.at(40),
     mtuLength: i32.at(44),
     isRejoining: boolean32.at(48).about('The sender started with an empty or damaged disk and has not caught up.'),
-    hasReferencePeer: boolean32.at(52).about('The sender has heard a member of the reference implementation.'),
+    hasJavaPeer: boolean32.at(52).about('The sender has heard a Java member.'),
     logLeadershipTermId: i64.at(56).about('Last term of the log.'),
     diskId: i64.at(64).about('A random number that the directory of the sender has got with its first record.'),
     incarnationId: INCARNATION_ID.at(72),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout table for queries and admission. The reference does not have these messages and skips them. See ADR 125, 208
+ * Layout table for queries and admission. Java Aeron does not have these messages and skips them. See ADR 125, 208
  * and 220.
  */
 import { boolean32, group, i32, i64, message, varBytes } from '../../sbe-rows.ts';

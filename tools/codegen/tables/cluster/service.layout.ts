@@ -89,7 +89,7 @@ export const clusterMembersResponse = message(
     correlationId: chosen64.at(0),
     leaderMemberId: i32.at(8),
     activeMembers: ascii.about('Members with their endpoints.'),
-    passiveFollowers: ascii.about('The members that do not vote. The reference has none.'),
+    passiveFollowers: ascii.about('The members that do not vote. Java Aeron has none.'),
   },
   { doc: 'Answers a ClusterMembersQuery.' },
 );

@@ -19,7 +19,7 @@ export const cncMetadata = offsets(
     pidNamespace: i32
       .at(124)
       .about(
-        'Id of the PID namespace in which `pid` is valid. 0 in files of the reference implementation, which leaves the field unused.',
+        'Id of the PID namespace in which `pid` is valid. 0 in files of Java Aeron, which leaves the field unused.',
       ),
   },
   {

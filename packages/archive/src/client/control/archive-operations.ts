@@ -167,7 +167,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The position up to which a recording would survive a power failure of the archive's machine.
    *
-   * @throws AeronError ARCHIVE if the archive can't tell: the reference's can't.
+   * @throws AeronError ARCHIVE if the archive can't tell: a Java archive can't.
    */
   getDurablePosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return this.#extension('DurablePositionRequest', { recordingId }, options);
@@ -197,7 +197,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Deletes the oldest data that is beyond the limits, once. The files are deleted in the background.
    *
    * @returns the affected recordings.
-   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive has no retention: the reference's has none.
+   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive has no retention: a Java archive has none.
    */
   async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
     const fields = retentionFields(retention);

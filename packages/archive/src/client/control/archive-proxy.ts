@@ -4,7 +4,7 @@
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import { channelsWithReferenceUnits } from '@aeron/codecs/internal';
+import { channelsWithAeronUnits } from '@aeron/codecs/internal';
 import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
 
@@ -46,7 +46,7 @@ export class ArchiveProxy {
    * @returns the stream position after the request, or the negative code of `Publication.offer`.
    */
   offer<Name extends ArchiveRequestName>(name: Name, fields: ArchiveRequestFields<Name>): number {
-    const sent = channelsWithReferenceUnits(fields);
+    const sent = channelsWithAeronUnits(fields);
     const requiredLength = FIXED_LENGTH + variableLength(sent);
     if (requiredLength > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(requiredLength);

@@ -152,7 +152,7 @@ export class AsyncConnect {
 // The steps of connecting to an archive. The text says what is wrong if the step takes too long, and what to check.
 
 /**
- * The steps to a control session, with the numbers that the reference gives them.
+ * The steps to a control session, with the numbers that Java Aeron gives them.
  *
  * @source aeron-archive/AeronArchive.AsyncConnect
  */

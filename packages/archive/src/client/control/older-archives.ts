@@ -17,7 +17,7 @@ interface OlderSession {
   ): unknown;
 }
 
-/** The first protocol version with a request. The reference has 1.11 from release 1.44 on, and 1.12 from 1.49 on. */
+/** The first protocol version with a request. Java Aeron has 1.11 from release 1.44 on, and 1.12 from 1.49 on. */
 const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
   ArchiveIdRequest: composeVersion(1, 11, 0),
   MaxRecordedPositionRequest: composeVersion(1, 11, 0),

@@ -82,7 +82,7 @@ export function replayFields(
   };
 }
 
-/** The reference's archive reads no units in `linger`: a number of ns is understood by all. */
+/** The Java archive reads no units in `linger`: a number of ns is understood by all. */
 function withPlainLinger(replayChannel: string): string {
   const uri = ChannelUri.parse(replayChannel);
   const lingerNs = parseDurationNs(uri.get('linger') ?? '');

@@ -2,7 +2,7 @@
 /**
  * A recording uses its positions again after a truncation, a restore or a power failure. So a reader keeps hashes of
  * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a
- * replay, so it also works with an archive of the reference.
+ * replay, so it also works with a Java archive.
  */
 import type { Image, Message } from '@aeron/client';
 import { ImageFragmentAssembler } from '@aeron/client/low-level';
@@ -126,7 +126,7 @@ export function* compareSpans(
 }
 
 /**
- * Whether an archive has refused a replay that begins within a frame. Older ones of the reference have no code for it.
+ * Whether an archive has refused a replay that begins within a frame. Older Java archives have no code for it.
  */
 export function isWithinFrame(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');

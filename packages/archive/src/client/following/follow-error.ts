@@ -3,7 +3,7 @@ import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/inte
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 
 /**
- * The reasons why reading a recording can't continue. The reference has all but the last one.
+ * The reasons why reading a recording can't continue. Java Aeron has all but the last one.
  *
  * @source aeron-archive/PersistentSubscriptionException.Reason
  */

@@ -18,7 +18,7 @@ const LONGEST_HOLD_MS = 1200;
 const FIRST_PAUSE_MS = 1;
 const MAX_PAUSE_MS = 50;
 
-/** An archive of the reference tells only the two positions. */
+/** A Java archive tells only the two positions. */
 export type Confirmation = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
 
 export type Stage = 'recorded' | 'durable';

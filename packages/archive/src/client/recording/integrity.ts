@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tasks by which a cluster member has its recordings protected, and learns of damage. The caller polls the session.
- * An archive of the reference protects nothing, and knows of no damage.
+ * A Java archive protects nothing, and knows of no damage.
  */
 import { type Task, until } from '@aeron/core/internal';
 import type { RecordingDamage } from '../../common/recording-damage.ts';
@@ -52,7 +52,7 @@ export function* verifyRecording(
   return undefined;
 }
 
-/** Whether the archive verifies recordings. That of the reference does not. */
+/** Whether the archive verifies recordings. A Java archive does not. */
 export function* canVerify(session: ArchiveSession): Task<boolean> {
   if (!support.has(session)) {
     yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 }));

@@ -19,7 +19,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
 import { Replay, stopReplay } from './replay.ts';
 
-/** The current step. The names are those of states of the reference's PersistentSubscription. */
+/** The current step. The names are those of states of Java Aeron's PersistentSubscription. */
 export type OpenReplayStep =
   | 'AWAIT_REPLAY_SUBSCRIPTION'
   | 'AWAIT_REPLAY_CHANNEL_ENDPOINT'

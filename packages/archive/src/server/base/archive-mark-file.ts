@@ -29,10 +29,10 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** The mark follows all fields of the reference. */
+/** The mark follows all fields of Java Aeron. */
 const LOCK_MARK_OFFSET = 120;
 
-/** Releases before 1.48 of the reference have no message header. */
+/** Releases before 1.48 of Java Aeron have no message header. */
 const OLD_LAYOUT = layoutFrom(0);
 export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
 

@@ -58,7 +58,7 @@ const REFUSED_SESSIONS_MAX = 16;
 const MAX_REQUEST_LENGTH = 32 * 1024;
 const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**
- * A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop
+ * A policy that was written for Java Aeron does not know our requests. They must not bypass it, and it must not stop
  * a cluster.
  */
 const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([

@@ -9,7 +9,7 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
 // Reports another archive with the same id on the same media driver: clients would confuse the recording positions of
-// the two. The reference refuses to start instead, but then it also refuses after a kill, until the driver has freed
+// the two. Java Aeron refuses to start instead, but then it also refuses after a kill, until the driver has freed
 // the counters of the dead process.
 
 /** Several times the default client liveness timeout. */

@@ -228,7 +228,7 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Not an error response, because a cluster of the reference ends when it gets one about space. Skipped like a ping.
+   * Not an error response, because a Java cluster ends when it gets one about space. Skipped like a ping.
    */
   storageSpace(space: StorageSpace): void {
     if (this.hasAmpleRoom) {

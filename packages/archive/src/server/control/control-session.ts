@@ -384,7 +384,7 @@ class ClientLink {
   }
 }
 
-// Keeps the requests of one client in order. The reference starts and stops recordings within one duty cycle. Here that
+// Keeps the requests of one client in order. Java Aeron starts and stops recordings within one duty cycle. Here that
 // takes an answer of the media driver, the recorder or the replayer. Until it comes, the client's later requests and
 // its signals wait.
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives a copy the time index of its source, so that a point in time means the same messages in both. An archive of the
- * reference has no index, and a copy of its recording gets the times at which the data arrived. See ADR 242.
+ * Gives a copy the time index of its source, so that a point in time means the same messages in both. A Java
+ * archive has no index, and a copy of its recording gets the times at which the data arrived. See ADR 242.
  */
 import { type Task, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';

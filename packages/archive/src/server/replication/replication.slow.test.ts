@@ -167,7 +167,7 @@ describe('a replication', () => {
     const replicationId = await destination.ask('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...wrong });
     expect(await errorOf(destination.responseTo(replicationId))).toBe(expected);
     const names = (await signalsOf(destination, replicationId)).map(({ name }) => name);
-    // As in the reference, the empty copy exists before the live destination is checked.
+    // As in Java Aeron, the empty copy exists before the live destination is checked.
     expect(names).toEqual('liveDestination' in wrong ? ['REPLICATE', 'REPLICATE_END'] : ['REPLICATE_END']);
     expect(await destination.ask('FindLastMatchingRecordingRequest', { streamId: 1000, channel: '' })).toBe(NULL_VALUE);
   });
@@ -185,7 +185,7 @@ describe('a replication', () => {
   });
 
   it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
-    // The reference ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
+    // Java Aeron ends a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
     // default.
     const { stage, source, destination } = await openStage(
       { sessionLivenessCheckIntervalNs: '1ms' },

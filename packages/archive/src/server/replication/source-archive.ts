@@ -16,7 +16,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
-/** Names as in the event log of the reference. */
+/** Names as in the event log of Java Aeron. */
 export type ReplicationState =
   | 'CONNECT'
   | 'REPLICATE_DESCRIPTOR'

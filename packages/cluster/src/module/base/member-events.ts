@@ -18,7 +18,7 @@ export interface EventOrigin {
   readonly config: Pick<ConsensusModuleConfig, 'clusterMemberId' | 'timeUnit'>;
 }
 
-/** The reference's names of the time units in its event log. */
+/** Aeron's names of the time units in its event log. */
 const UNIT_NAMES = { MILLIS: 'MILLISECONDS', MICROS: 'MICROSECONDS', NANOS: 'NANOSECONDS' } as const;
 
 const MESSAGE_EVENTS: Readonly<Partial<Record<MemberMessage['type'], keyof Rows>>> = {
@@ -72,7 +72,7 @@ function renamedFields(message: MemberMessage): object {
   }
 }
 
-/** The reference's states of a session. */
+/** Java Aeron's states of a session. */
 export type SessionState = 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'REJECTED' | 'OPEN' | 'CLOSED';
 
 export function logSessionState(

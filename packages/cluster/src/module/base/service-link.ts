@@ -69,7 +69,7 @@ interface ClientHandlers {
 export type ServiceRouter = SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>;
 
 export class ServiceLink {
-  /** Whether all services report what their work costs. Those of the reference do not. */
+  /** Whether all services report what their work costs. Java services do not. */
   reportsCosts = false;
   /** What the service can do. With several services both stay false, because a message does not name its service. */
   traits = { validates: false, hasTypedCalls: false };

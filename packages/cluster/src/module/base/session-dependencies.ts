@@ -57,7 +57,7 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
   return incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
 }
 
-/** The voters, and the incarnation. A client of the reference gets only the voters, because it can't read more. */
+/** The voters, and the incarnation. A Java client gets only the voters, because it can't read more. */
 export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;

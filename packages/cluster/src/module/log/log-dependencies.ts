@@ -26,7 +26,7 @@ export interface LogStreams {
 export interface LogDependencies extends ModuleDependencies {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
-  /** Above 0, the archive confirms only durable entries. An archive of the reference does not report its level. */
+  /** Above 0, the archive confirms only durable entries. A Java archive does not report its level. */
   readonly syncLevel: number | undefined;
   readonly streams: LogStreams;
   readonly publisher: LogPublisher;

@@ -42,7 +42,7 @@ export class ServiceWatch {
   check(): void {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
-        // Programs for the reference wait for these words, and for a warning.
+        // Programs written for Java Aeron wait for these words, and for a warning.
         const problem = `Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
         const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
         throw new AgentTerminationError(`${problem}; ${cause}`, { category: 'WARN' });
@@ -51,7 +51,7 @@ export class ServiceWatch {
   }
 }
 
-/** What the counters of a service say. One of the reference has none of them. */
+/** What the counters of a service say. A Java service has none of them. */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readOwn = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
@@ -110,7 +110,7 @@ interface LogStream {
 /**
  * Notices a service of the leader that is alive but does not read the log any more. It holds back the log publication,
  * and with that the whole cluster. Its position comes from the counters of the media driver, so this also works for
- * services of the reference.
+ * Java services.
  */
 export class ServiceProgress {
   readonly #counters: CountersReader;

@@ -28,7 +28,7 @@ interface GuardedMember {
   readonly view: ConsensusView;
   readonly digests: DigestExchange;
   readonly links: MemberLinks;
-  hasReferencePeer(): boolean;
+  hasJavaPeer(): boolean;
   /** @returns false if the member is busy. */
   trySnapshot(): boolean;
   transferLeadership(): void;
@@ -149,7 +149,7 @@ export class DivergenceGuard {
     const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
-      !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasReferencePeer());
+      !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasJavaPeer());
     // A quorum runs, and will get here however slow it is. Without snapshots, the faster member would fill its disk.
     const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
@@ -167,10 +167,10 @@ export class DivergenceGuard {
     return false;
   }
 
-  /** With members of the reference there may never be a majority. */
+  /** With Java members there may never be a majority. */
   #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
-    if (isNew && (isConfirmed || isComplete || this.#member.hasReferencePeer())) {
+    if (isNew && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
       this.#releasedPositions.set(serviceId, logPosition);
       this.#member.releaseAnswers(serviceId, logPosition);
     }

@@ -86,7 +86,7 @@ export class Maintenance {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
       const { inbox, recoveryProbe } = this.#started;
-      const request = { snapshotCount, isDryRun, hasReferencePeer: inbox.hasReferencePeer };
+      const request = { snapshotCount, isDryRun, hasJavaPeer: inbox.hasJavaPeer };
       this.#diskTasks.add(purge(this.#dependencies, recoveryProbe, request), outcome);
     } else {
       const advice = 'name it, or set aeron.cluster.retention.snapshots';

@@ -364,7 +364,7 @@ export class MemberChanges {
     if (view.role === 'LEADER' || view.leaderMemberId === NULL_VALUE) {
       return this.decide(request);
     }
-    if (this.#peers.inbox.hasReferencePeer) {
+    if (this.#peers.inbox.hasJavaPeer) {
       return { code: 'REFUSED', text: this.#obstacle() ?? '' }; // the leader may be one, and would not answer
     }
     const fields = memberRequestFields(request, correlationId, membership.memberId);
@@ -431,7 +431,7 @@ export class MemberChanges {
   /** Why this cluster can't change its members at all. */
   #obstacle(): string | undefined {
     const { config, memberFiles } = this.#dependencies;
-    if (this.#peers.inbox.hasReferencePeer || memberFiles.record.incarnationId === NO_INCARNATION) {
+    if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
     // A change gives all members the list of the leader, and a member ends if that has another address for it.

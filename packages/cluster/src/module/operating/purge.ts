@@ -40,7 +40,7 @@ export interface PurgeResult {
 interface PurgeRequest {
   readonly snapshotCount: number;
   readonly isDryRun: boolean;
-  readonly hasReferencePeer: boolean;
+  readonly hasJavaPeer: boolean;
 }
 
 /** The answer to a tool must fit one message. */
@@ -49,7 +49,7 @@ const LISTED_MAX = 20;
 export function* purge(
   dependencies: LogDependencies,
   recoveryProbe: RecoveryProbe,
-  { snapshotCount, isDryRun, hasReferencePeer }: PurgeRequest,
+  { snapshotCount, isDryRun, hasJavaPeer }: PurgeRequest,
 ): Task<PurgeResult> {
   const { archive, config, memberFiles, recording, recordingLog, membership } = dependencies;
   const { recordingId } = recording;
@@ -58,11 +58,9 @@ export function* purge(
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.ask(membership.others.map(({ id }) => id));
-  // A member of the reference does not answer, and can't install a snapshot.
+  // A Java member does not answer, and can't install a snapshot.
   const isMixed =
-    hasReferencePeer ||
-    memberFiles.record.incarnationId === NO_INCARNATION ||
-    reports.some((each) => each.hasReferencePeer);
+    hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
   const silentIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
@@ -77,7 +75,7 @@ export function* purge(
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
-    // A standby or the reference may have written the kept sets, without a sync of this log.
+    // A standby or Java Aeron may have written the kept sets, without a sync of this log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
     yield* memberFiles.storeInBackground(); // the newest set may be in memory only
     yield* deleteSnapshots(dependencies, old);

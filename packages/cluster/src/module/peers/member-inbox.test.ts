@@ -35,7 +35,7 @@ const VOTE_REQUEST = {
 const READ = { leadershipTermId: 1, round: 1, memberId: 1 };
 const UNFRAGMENTED = 0xc0;
 
-/** @param sender its settings; left out for a member of the reference, which sends no trailer. */
+/** @param sender its settings; left out for a Java member, which sends no trailer. */
 function encode<Name extends ClusterMessageName>(
   name: Name,
   fields: ClusterMessageFields<Name>,
@@ -78,8 +78,8 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
     onOtherConfiguration: (memberId) => types.push(`another configuration: ${memberId}`),
     knownTermId: () => Number.POSITIVE_INFINITY,
   });
-  if (inbox.hasReferencePeer && types.some((type) => type.startsWith('backups'))) {
-    errors.push('a backup counts as a member of the reference');
+  if (inbox.hasJavaPeer && types.some((type) => type.startsWith('backups'))) {
+    errors.push('a backup counts as a Java member');
   }
   return { errors, types };
 }
@@ -92,7 +92,7 @@ describe('the inbox', () => {
       receive(
         encode('ReadHeartbeat', READ, {}),
         encode('DiskQuery', { correlationId: 1, memberId: 1, isStorageLow: false }, {}),
-        query.slice(0, query.capacity - 4), // as programs for the reference send it
+        query.slice(0, query.capacity - 4), // as programs written for Java Aeron send it
         encode('CommitPosition', COMMIT, {}),
       ),
     ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });

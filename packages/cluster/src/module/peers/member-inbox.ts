@@ -68,7 +68,7 @@ export interface Origin {
   readonly identity: Identity;
   /** Undefined if the message does not name its sender. */
   readonly memberId: number | undefined;
-  /** The wall clock of the sender. The reference does not tell it. */
+  /** The wall clock of the sender. Java Aeron does not tell it. */
   readonly wallMs: number | undefined;
   /** Whether the sender has an incarnation id. If so, the gate has compared it with that of this member. */
   readonly hasIncarnation: boolean;
@@ -152,8 +152,8 @@ function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
 }
 
 export class MemberInbox {
-  /** Whether a member of the reference implementation was heard. */
-  hasReferencePeer = false;
+  /** Whether a Java member was heard. */
+  hasJavaPeer = false;
   readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
@@ -235,10 +235,10 @@ export class MemberInbox {
       if (!this.#gate.admitsMessage(message, memberId, wallMs !== undefined, header)) {
         return;
       }
-      this.hasReferencePeer ||= wallMs === undefined;
+      this.hasJavaPeer ||= wallMs === undefined;
     }
     if (wallMs === undefined && 'leaderMemberId' in message) {
-      Object.assign(message, { isFromReference: true });
+      Object.assign(message, { isFromJava: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
     owners[owner]?.(message, { imageId, identity, memberId, wallMs, hasIncarnation: this.#hasIncarnation });

@@ -62,7 +62,7 @@ export class PeerGate {
   #hasChangedMembers = false;
   readonly #onError: ErrorHandler;
   /**
-   * Only some messages of the reference carry its versions, so a refusal holds for the whole image. A restarted peer
+   * Only some messages of Java Aeron carry its versions, so a refusal holds for the whole image. A restarted peer
    * has a new image.
    */
   readonly #refused = new WeakSet<Image>();
@@ -251,8 +251,8 @@ const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;
 
 /**
- * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the trailer
- * follows each message between members. The reference neither reads nor sends it. See ADR 55.
+ * Says to which cluster the sender of a message belongs. Aeron's protocol has no field for that, so the trailer
+ * follows each message between members. Java Aeron neither reads nor sends it. See ADR 55.
  */
 export class ClusterTrailer {
   readonly buffer = AtomicBuffer.allocate(TRAILER_LENGTH);

@@ -13,7 +13,7 @@ const admitted = (senderId: number | undefined, hasTrailer = true) =>
     newGate().admits({ type }, senderId, hasTrailer, image, () => 0),
   );
 
-it('a replica speaks for no member that votes, and not as a member of the reference', () => {
+it('a replica speaks for no member that votes, and not as a Java member', () => {
   const ofBackups = ['BackupQuery', 'ChallengeResponse', 'HeartbeatRequest'];
   for (const senderId of [VOTER, LEARNER, 9, undefined]) {
     expect(admitted(senderId).sort()).toEqual([...ofBackups, 'MemberConfiguration'].sort());

@@ -13,14 +13,14 @@ import type { Origin } from './member-inbox.ts';
 export class TimeKeeper {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
-  readonly #hasReferencePeer: () => boolean;
+  readonly #hasJavaPeer: () => boolean;
   readonly #clocks: WallClocks;
   #isStarting = true;
 
-  constructor(dependencies: ModuleDependencies, view: ConsensusView, hasReferencePeer: () => boolean) {
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, hasJavaPeer: () => boolean) {
     this.#dependencies = dependencies;
     this.#view = view;
-    this.#hasReferencePeer = hasReferencePeer;
+    this.#hasJavaPeer = hasJavaPeer;
     const { membership } = dependencies;
     this.#clocks = new WallClocks(membership.memberId, membership.voters);
     membership.onChange(() => this.#clocks.setVoters(membership.voters));
@@ -53,7 +53,7 @@ export class TimeKeeper {
     // The downtime must be made up for before the first entry. A later step would expire new timers and keys early.
     const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
     this.#isStarting &&= this.#view.electionState !== 'CLOSED';
-    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer(), loggedMs) : undefined);
+    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
     const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
     if (finding !== undefined) {
       this.#report(finding);

@@ -13,7 +13,7 @@ import type { StartingMember } from './starting-member.ts';
 const NO_PROBE_RESULT: ProbeResult<DiskReport> = {
   disks: [],
   waitedMs: 0,
-  hasReferenceMember: false,
+  hasJavaMember: false,
   leadershipTermId: NULL_VALUE,
 };
 

@@ -11,7 +11,7 @@ it('a standby, which may have only the key of a replica, cannot answer a recover
     membership: { configuration: { changeTermId: 0 }, voters: { otherIds: [1, 2] } },
   };
   const recoveryProbe = new RecoveryProbe(dependencies as never, { send: () => undefined } as never);
-  // The message of a reference member needs no correlation id.
+  // The message of a Java member needs no correlation id.
   const canvass = (followerMemberId: number): void =>
     recoveryProbe.onMessage({
       type: 'CanvassPosition',

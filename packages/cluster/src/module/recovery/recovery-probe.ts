@@ -33,7 +33,7 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   isBootstrapping: false,
   sourceId: 0,
   initialMembers: [],
-  hasReferencePeer: false,
+  hasJavaPeer: false,
   snapshots: [],
 };
 
@@ -122,7 +122,7 @@ export class RecoveryProbe {
         this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), longestNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
-      // A reference member reports nothing more.
+      // A Java member reports nothing more.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
         this.#take({ ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
@@ -150,7 +150,7 @@ export class RecoveryProbe {
   }
 
   /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */
-  report(query: DiskQuery, { archive, recording }: LogDependencies, hasReferencePeer: boolean): void {
+  report(query: DiskQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
     const send = (startPosition: number): void => {
       const { entries, terms } = recordingLog;
@@ -167,7 +167,7 @@ export class RecoveryProbe {
         snapshots,
         isRejoining,
         hasLostData: isRejoining,
-        hasReferencePeer,
+        hasJavaPeer,
       });
     };
     // Only the archive knows whether somebody has purged the log by hand.

@@ -191,7 +191,7 @@ export class RecoveryWatch {
     const dependencies = this.#dependencies;
     const isOvertaken = disks.some(({ snapshots }) => snapshots.some(({ logPosition }) => logPosition > endPosition));
     const isMixed =
-      dependencies.memberFiles.record.incarnationId === NO_INCARNATION || disks.some((each) => each.hasReferencePeer);
+      dependencies.memberFiles.record.incarnationId === NO_INCARNATION || disks.some((each) => each.hasJavaPeer);
     if (
       isOvertaken &&
       !isMixed &&
@@ -203,10 +203,10 @@ export class RecoveryWatch {
     }
   }
 
-  /** A cluster gets its id when its last member of the reference has been replaced. */
+  /** A cluster gets its id when its last Java member has been replaced. */
   *#findIncarnation(): Task<void> {
     const { memberFiles, membership } = this.#dependencies;
-    const probeResult = { disks: yield* this.#recoveryProbe.ask(), hasReferenceMember: false };
+    const probeResult = { disks: yield* this.#recoveryProbe.ask(), hasJavaMember: false };
     const incarnationId =
       chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
     joinIncarnation(this.#dependencies, incarnationId);

@@ -74,7 +74,7 @@ const UNPROTECTED_WARNING =
 
 export interface StartedMember extends Peers {
   readonly archive: ArchiveSession;
-  /** The archive's sync level for log and snapshots. An archive of the reference does not report it. */
+  /** The archive's sync level for log and snapshots. A Java archive does not report it. */
   readonly syncLevel: number | undefined;
   readonly recording: LogRecording;
   readonly recovered: RecoveredState;
@@ -304,7 +304,7 @@ function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTe
 /**
  * Finds the recording of the log, or creates an empty one: a term can only be stored with a recording.
  *
- * @param keepsOrigin false for an archive of the reference, whose replication replaces the entry of an empty recording.
+ * @param keepsOrigin false for a Java archive, whose replication replaces the entry of an empty recording.
  */
 function* openLog(
   disk: Disk,

@@ -122,9 +122,9 @@ export class StartingMember {
         yield* this.listen();
       }
       this.hasAwaitedMembers = disks.length < membership.voters.otherIds.length;
-      const hasReferenceMember = inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
+      const hasJavaMember = inbox.hasJavaPeer || disks.some(({ hasJavaPeer }) => hasJavaPeer);
       const waitedMs = (askedNs - startNs) / NS_PER_MS;
-      return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
+      return { disks, waitedMs, hasJavaMember, leadershipTermId: this.#leadershipTermId };
     }.bind(this);
   }
 

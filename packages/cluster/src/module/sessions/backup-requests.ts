@@ -166,7 +166,7 @@ export class BackupRequests {
       term !== undefined &&
       // Until the next term has begun, a change of the members may be undone.
       membership.configuration.changeTermId < term.leadershipTermId &&
-      // The response has no roles. A backup of the reference skips this message.
+      // The response has no roles. A Java backup skips this message.
       stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,

@@ -43,7 +43,7 @@ const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const NO_PRINCIPAL = new Uint8Array(0);
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
-/** The request type by which the authorisation service knows a change of the members. The reference has only 0. */
+/** The request type by which the authorisation service knows a change of the members. Java Aeron has only 0. */
 const CHANGE_MEMBERS = 1000;
 
 interface IngressStream {

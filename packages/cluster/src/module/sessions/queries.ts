@@ -34,7 +34,7 @@ type WaitingQuery = Read & (ClientQuery | { readonly request: ReadPositionReques
 interface QueryLinks {
   readonly links: MemberLinks;
   readonly serviceLink: ServiceLink;
-  readonly hasReferencePeer: () => boolean;
+  readonly hasJavaPeer: () => boolean;
 }
 
 export interface DiversionListener {
@@ -58,7 +58,7 @@ export class Queries {
 
   /** Whether all members take part in the read barrier. */
   get isPossible(): boolean {
-    return !this.#links.hasReferencePeer();
+    return !this.#links.hasJavaPeer();
   }
 
   takeId(): number {
@@ -67,10 +67,8 @@ export class Queries {
 
   /** Whether a query with this many bytes can bypass the log. Otherwise it is appended like any message. */
   accepts(length: number): boolean {
-    const { serviceLink, hasReferencePeer } = this.#links;
-    return (
-      !hasReferencePeer() && serviceLink.acceptsQueries && QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength
-    );
+    const { serviceLink, hasJavaPeer } = this.#links;
+    return !hasJavaPeer() && serviceLink.acceptsQueries && QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength;
   }
 
   /** Only on a leader that appends. @returns the id of the query; undefined if the queue is full. */
@@ -134,7 +132,7 @@ export class Queries {
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
-    if (!this.#links.hasReferencePeer()) {
+    if (!this.#links.hasJavaPeer()) {
       return false;
     }
     if ('request' in query) {

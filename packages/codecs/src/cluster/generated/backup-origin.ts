@@ -30,7 +30,7 @@ export interface BackupOriginFields {
 }
 
 /**
- * Precedes a BackupResponse. The reference does not have this message, and skips it.
+ * Precedes a BackupResponse. Java Aeron does not have this message, and skips it.
  *
  * @source aeron-cluster-codecs.xml template 1257
  */

@@ -118,7 +118,7 @@ export class ClusterMembersResponseFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.passiveFollowersOffset - 4);
   }
 
-  /** The members that do not vote. The reference has none. */
+  /** The members that do not vote. Java Aeron has none. */
   get passiveFollowers(): string {
     return this.buffer.getAscii(this.passiveFollowersOffset, this.passiveFollowersLength);
   }

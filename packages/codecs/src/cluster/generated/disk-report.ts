@@ -355,7 +355,7 @@ export interface DiskReportFields {
   readonly termBufferLength: number;
   readonly mtuLength: number;
   readonly isRejoining: boolean;
-  readonly hasReferencePeer: boolean;
+  readonly hasJavaPeer: boolean;
   readonly logLeadershipTermId: number;
   readonly diskId: number;
   readonly incarnationId: number;
@@ -485,12 +485,12 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 48, value ? 1 : 0);
   }
 
-  /** The sender has heard a member of the reference implementation. */
-  get hasReferencePeer(): boolean {
+  /** The sender has heard a Java member. */
+  get hasJavaPeer(): boolean {
     return this.buffer.getInt32(this.offset + 52) === 1;
   }
 
-  set hasReferencePeer(value: boolean) {
+  set hasJavaPeer(value: boolean) {
     this.buffer.putInt32(this.offset + 52, value ? 1 : 0);
   }
 
@@ -611,7 +611,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
       termBufferLength: this.termBufferLength,
       mtuLength: this.mtuLength,
       isRejoining: this.isRejoining,
-      hasReferencePeer: this.hasReferencePeer,
+      hasJavaPeer: this.hasJavaPeer,
       logLeadershipTermId: this.logLeadershipTermId,
       diskId: this.diskId,
       incarnationId: this.incarnationId,
@@ -635,7 +635,7 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.termBufferLength = values.termBufferLength;
     this.mtuLength = values.mtuLength;
     this.isRejoining = values.isRejoining;
-    this.hasReferencePeer = values.hasReferencePeer;
+    this.hasJavaPeer = values.hasJavaPeer;
     this.logLeadershipTermId = values.logLeadershipTermId;
     this.diskId = values.diskId;
     this.incarnationId = values.incarnationId;

@@ -55,8 +55,5 @@ export const CNC_START_TIMESTAMP_MS_OFFSET = 32;
 export const CNC_PID_OFFSET = 40;
 /** Page size of mapped files in bytes. 0 in files of old drivers, which means 4096. */
 export const CNC_FILE_PAGE_SIZE_OFFSET = 48;
-/**
- * Id of the PID namespace in which `pid` is valid. 0 in files of the reference implementation, which leaves the field
- * unused.
- */
+/** Id of the PID namespace in which `pid` is valid. 0 in files of Java Aeron, which leaves the field unused. */
 export const CNC_PID_NAMESPACE_OFFSET = 124;

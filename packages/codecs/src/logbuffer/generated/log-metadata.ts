@@ -166,19 +166,19 @@ export const LOG_METADATA_IS_PUBLICATION_REVOKED_OFFSET = 496;
 export const LOG_METADATA_TYPE_OFFSET = 497;
 /** Not aligned to 8: no ordered access. */
 export const LOG_METADATA_UNTETHERED_LINGER_TIMEOUT_NS_OFFSET = 500;
-/** Not in the reference: all connected receivers have the stream up to here (ADR 176). */
+/** Our extension: all connected receivers have the stream up to here (ADR 176). */
 export const LOG_METADATA_CONFIRMED_POSITION_OFFSET = 3776;
-/** Not in the reference: a receiver fell silent before it confirmed this position. */
+/** Our extension: a receiver fell silent before it confirmed this position. */
 export const LOG_METADATA_ABANDONED_POSITION_OFFSET = 3784;
-/** Not in the reference: incremented to make the sender ask for receipts. */
+/** Our extension: incremented to make the sender ask for receipts. */
 export const LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET = 3792;
-/** Not in the reference: 1 if the sender answers such requests. */
+/** Our extension: 1 if the sender answers such requests. */
 export const LOG_METADATA_HAS_RECEIPTS_OFFSET = 3796;
-/** Not in the reference: 1 if a closing driver waits for this stream. */
+/** Our extension: 1 if a closing driver waits for this stream. */
 export const LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET = 3800;
-/** Not in the reference: the length of the next field. */
+/** Our extension: the length of the next field. */
 export const LOG_METADATA_IDENTITY_LENGTH_OFFSET = 3804;
-/** Not in the reference: who publishes the stream, in ASCII (ADR 190). */
+/** Our extension: who publishes the stream, in ASCII (ADR 190). */
 export const LOG_METADATA_IDENTITY_OFFSET = 3808;
-/** Not in the reference: who sleeps until this log changes (ADR 110). */
+/** Our extension: who sleeps until this log changes (ADR 110). */
 export const LOG_METADATA_WAIT_QUEUES_OFFSET = 3904;

@@ -4,7 +4,7 @@ package bench;
 import java.util.Arrays;
 
 /**
- * The reference's side of the benchmark: the same programs as in bench/src/programs, with the same arguments (name=value) and the
+ * The Java side of the benchmark: the same programs as in bench/src/programs, with the same arguments (name=value) and the
  * same answers, one JSON object on standard output.
  */
 public final class Programs

@@ -20,11 +20,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 
 /**
- * Records of log events, with the lines that the reference's decoders make of them. Two ways to get them: as the reader agent of
- * a driver of the reference, from its ring; and as a program, from a file of records that somebody else wrote.
+ * Records of log events, with the lines that Java Aeron's decoders make of them. Two ways to get them: as the reader agent of
+ * a Java driver, from its ring; and as a program, from a file of records that somebody else wrote.
  *
- * <p>Files are a sequence of: type id (int), length (int), the record, and behind it the line (as of writeUTF; empty where the
- * reference has no such event). Input has no lines. All ints are big-endian.
+ * <p>Files are a sequence of: type id (int), length (int), the record, and behind it the line (as of writeUTF; empty where Java
+ * Aeron has no such event). Input has no lines. All ints are big-endian.
  */
 public final class EventRecords implements Agent
 {
@@ -34,7 +34,7 @@ public final class EventRecords implements Agent
     private final ManyToOneRingBuffer ring;
     private final DataOutputStream out;
 
-    /** What the reference calls to make its reader. */
+    /** What Java Aeron calls to make its reader. */
     public EventRecords(final String file, final List<ComponentLogger> loggers) throws Exception
     {
         this(file, loggers, ringOfThisProcess());

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The reference's archive clients, named by the test. They use the Aeron client of {@link ClientSide}. */
+/** The Java archive clients, named by the test. They use the Aeron client of {@link ClientSide}. */
 final class ArchiveClientSide implements AutoCloseable
 {
     /** An error code for which older versions have no constant. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** The reference's ways from a recording to the live stream: ReplayMerge and PersistentSubscription. */
+/** Java Aeron's ways from a recording to the live stream: ReplayMerge and PersistentSubscription. */
 final class ArchiveMergeSide implements AutoCloseable
 {
     private static final long DEADLINE_NS = 60_000_000_000L;

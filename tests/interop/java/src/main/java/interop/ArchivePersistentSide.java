@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import static interop.ArchiveMergeSide.FRAGMENT_LIMIT;
 import static interop.ArchiveMergeSide.consume;
 
-/** The reference's PersistentSubscription. This file is not compiled for versions that lack it. */
+/** Java Aeron's PersistentSubscription. This file is not compiled for versions that lack it. */
 final class ArchivePersistentSide implements ArchiveMergeSide.Extension
 {
     private final Map<String, PersistentSubscription> persistents = new HashMap<>();

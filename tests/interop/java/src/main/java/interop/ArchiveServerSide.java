@@ -10,7 +10,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 
 import java.util.Map;
 
-/** Launches and stops the reference's archive. */
+/** Launches and stops the Java archive. */
 final class ArchiveServerSide implements AutoCloseable
 {
     private ArchivingMediaDriver running;

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** Runs the reference's ArchiveTool without a process of its own. Not for commands that end the process: those that fail. */
+/** Runs the Java ArchiveTool without a process of its own. Not for commands that end the process: those that fail. */
 final class ArchiveToolSide
 {
     private ArchiveToolSide()

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The reference's client, its resources named by the test. */
+/** The Java client, its resources named by the test. */
 final class ClientSide implements AutoCloseable
 {
     private static final long DEADLINE_NS = 60_000_000_000L;

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients of a cluster, of the reference's implementation. */
+/** Clients of a cluster, of Java Aeron. */
 final class ClusterClientSide implements AutoCloseable
 {
     private static final long LIMIT_MS = 30_000;

@@ -20,7 +20,7 @@ import java.io.File;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Nodes of the reference's cluster: media driver, archive, consensus module and, if wanted, an echo service. */
+/** Nodes of the Java cluster: media driver, archive, consensus module and, if wanted, an echo service. */
 final class ClusterNodes implements AutoCloseable
 {
     private static final class Node

@@ -4,7 +4,7 @@ package interop;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A {@link Peer} that runs nodes of the reference's cluster, whole or without their service, and its clients. */
+/** A {@link Peer} that runs nodes of the Java cluster, whole or without their service, and its clients. */
 public final class ClusterPeer
 {
     private ClusterPeer()

@@ -21,7 +21,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The reference's ClusterTool and ClusterBackup. The tool changes system properties, so use a peer without nodes. */
+/** The Java ClusterTool and ClusterBackup. The tool changes system properties, so use a peer without nodes. */
 final class ClusterToolSide implements AutoCloseable, CredentialsSupplier
 {
     private ClusterBackupMediaDriver backup;

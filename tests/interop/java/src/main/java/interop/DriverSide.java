@@ -7,7 +7,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 
 import java.util.Map;
 
-/** Launches and stops the reference's media driver. */
+/** Launches and stops the Java media driver. */
 final class DriverSide implements AutoCloseable
 {
     private MediaDriver driver;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Operations that older versions of the reference lack, called by name so that the same source compiles against all.
+ * Operations that older versions of Java Aeron lack, called by name so that the same source compiles against all.
  * {@link UnsupportedOperationException} says that a version has no such operation.
  */
 final class Newer

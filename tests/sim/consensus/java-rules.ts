@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A model of how members of the reference implementation behave, as far as other members notice it. With it the
- * simulation mixes both kinds. It has the reference's weaknesses too; docs/interop.md names them. Suspension, snapshots
+ * A model of how Java members behave, as far as other members notice it. With it the
+ * simulation mixes both kinds. It has Java Aeron's weaknesses too; docs/interop.md names them. Suspension, snapshots
  * and termination are left out.
  *
  * @source aeron-cluster/Election, aeron-cluster/ConsensusModuleAgent
@@ -150,7 +150,7 @@ class StateClock {
   }
 }
 
-export class ReferenceRules implements ConsensusView {
+export class JavaRules implements ConsensusView {
   readonly voters: Voters;
   readonly isConfigurationCommitted = true;
   readonly followerIdsInStep = [];
@@ -704,7 +704,7 @@ export class ReferenceRules implements ConsensusView {
     if (this.#logSessionId !== undefined) {
       this.#send(memberId, {
         type: 'NewLeadershipTerm',
-        isFromReference: true,
+        isFromJava: true,
         logLeadershipTermId,
         nextLeadershipTermId: isCurrent ? NONE : (next?.leadershipTermId ?? this.leadershipTermId),
         nextTermBaseLogPosition: isCurrent ? NONE : (next?.termBaseLogPosition ?? this.#log.appendPosition),
@@ -758,7 +758,7 @@ export class ReferenceRules implements ConsensusView {
   }
 
   #enter(to: ElectionState, reason = ''): void {
-    this.#effects.push({ type: 'electionStateChanged', from: this.electionState, to, reason: `(reference) ${reason}` });
+    this.#effects.push({ type: 'electionStateChanged', from: this.electionState, to, reason: `(Java) ${reason}` });
     this.#isFirstCanvass &&= this.electionState !== 'CANVASS';
     this.electionState = to;
     this.#clock.onEnter();
@@ -793,7 +793,7 @@ export class ReferenceRules implements ConsensusView {
     const leaderMemberId = this.#settings.memberId;
     this.#send(memberId, {
       type: 'CommitPosition',
-      isFromReference: true,
+      isFromJava: true,
       leadershipTermId: this.leadershipTermId,
       logPosition,
       leaderMemberId,

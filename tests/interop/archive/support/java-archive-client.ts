@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The reference's archive client, in the process of a peer. */
+/** The Java archive client, in the process of a peer. */
 import type { MessageRun } from '../../support/interop-client.ts';
-import type { ReferencePeer } from '../../support/reference-peer.ts';
+import type { JavaPeer } from '../../support/java-peer.ts';
 import type {
   ArchiveOperations,
   MergeChannels,
@@ -17,13 +17,13 @@ import type { ArchiveAddress, ArchiveClientOptions } from './archive-users.ts';
 /** The peer can have several archive clients; a test needs one. */
 const CLIENT_NAME = 'a';
 
-export class ReferenceArchiveClient implements ArchiveOperations {
+export class JavaArchiveClient implements ArchiveOperations {
   readonly controlSessionId: number;
   readonly archiveId: bigint;
-  readonly #peer: ReferencePeer;
+  readonly #peer: JavaPeer;
   readonly #address: ArchiveAddress;
 
-  private constructor(peer: ReferencePeer, address: ArchiveAddress, [controlSessionId, archiveId]: string[]) {
+  private constructor(peer: JavaPeer, address: ArchiveAddress, [controlSessionId, archiveId]: string[]) {
     this.#peer = peer;
     this.#address = address;
     this.controlSessionId = Number(controlSessionId);
@@ -32,13 +32,13 @@ export class ReferenceArchiveClient implements ArchiveOperations {
 
   /** @param peer that has connected its Aeron client. */
   static async connect(
-    peer: ReferencePeer,
+    peer: JavaPeer,
     address: ArchiveAddress,
     options: ArchiveClientOptions,
   ): Promise<ArchiveOperations> {
     const { requestChannel, responseChannel } = address;
     const ids = await peer.call('archive-connect', CLIENT_NAME, requestChannel, responseChannel, ...asOptions(options));
-    return new ReferenceArchiveClient(peer, address, ids);
+    return new JavaArchiveClient(peer, address, ids);
   }
 
   startRecording(channel: string, streamId: number, source: Source, autoStop = false): Promise<number> {

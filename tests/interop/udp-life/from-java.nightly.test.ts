@@ -2,4 +2,4 @@
 // In CI, this feature is tested by interop/udp-restart and sim/udp/faults.
 import { describeLife } from './suite.ts';
 
-describeLife('reference', 'aeronmd');
+describeLife('java', 'aeronmd');

@@ -5,10 +5,10 @@
 export const NEWEST_VERSION = '1.51.0';
 
 /** The version for all other tests. */
-export const REFERENCE_VERSION = process.env['AERON_REFERENCE_VERSION'] ?? NEWEST_VERSION;
+export const JAVA_AERON_VERSION = process.env['AERON_JAVA_VERSION'] ?? NEWEST_VERSION;
 
 /** That version, and an older one for clients and drivers. */
-export const REFERENCE_VERSIONS: readonly string[] = [REFERENCE_VERSION, '1.46.9'];
+export const JAVA_AERON_VERSIONS: readonly string[] = [JAVA_AERON_VERSION, '1.46.9'];
 
 /** Set by `npm run test:interop -- --all-versions`. */
 export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
@@ -18,7 +18,7 @@ export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
  * UDP.
  */
 export const DETAIL_VERSIONS =
-  process.env[ALL_VERSIONS_VARIABLE] === 'true' ? REFERENCE_VERSIONS : REFERENCE_VERSIONS.slice(0, 1);
+  process.env[ALL_VERSIONS_VARIABLE] === 'true' ? JAVA_AERON_VERSIONS : JAVA_AERON_VERSIONS.slice(0, 1);
 
 /** The first release that is known to have each behaviour. */
 const FIRST_VERSIONS = {
@@ -44,7 +44,7 @@ const FIRST_VERSIONS = {
 
 export type NewerOperation = keyof typeof FIRST_VERSIONS;
 
-/** Returns false if one of the sides is the reference in a version without the operation. */
+/** Returns false if one of the sides is Java Aeron in a version without the operation. */
 export function isKnown(operation: NewerOperation, version: string, ...sides: readonly string[]): boolean {
-  return !sides.includes('reference') || version.localeCompare(FIRST_VERSIONS[operation], 'en', { numeric: true }) >= 0;
+  return !sides.includes('java') || version.localeCompare(FIRST_VERSIONS[operation], 'en', { numeric: true }) >= 0;
 }

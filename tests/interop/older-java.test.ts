@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Our client on the driver of an older reference, which lacks some features, and the older client on our driver. */
+/** Our client on the driver of an older Java Aeron, which lacks some features, and the older client on our driver. */
 
 import { freePort } from '../support/ports.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { InteropDriver } from './support/drivers.ts';
-import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
+import { JAVA_AERON_VERSIONS } from './support/java-versions.ts';
 import { refusalOf } from './support/refusal.ts';
 import { Setting } from './support/setting.ts';
 
@@ -13,16 +13,16 @@ const STREAM_ID = 1001;
 const TOO_OLD = 'needs a driver of version 1.47.0 or later: driver=';
 const MALFORMED_COMMAND = 7;
 
-describe.each(REFERENCE_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:%s', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:%s', (version) => {
   const setting = new Setting(version);
   let driver: InteropDriver;
   let node: InteropClient;
-  let reference: InteropClient;
+  let java: InteropClient;
 
   beforeAll(async () => {
-    driver = await setting.driver('reference');
+    driver = await setting.driver('java');
     node = await setting.client('node', driver);
-    reference = await setting.client('reference', driver);
+    java = await setting.client('java', driver);
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
 
@@ -32,20 +32,20 @@ describe.each(REFERENCE_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     const position = `init-term-id=${initialTermId}|term-id=${initialTermId}|term-offset=0`;
     await node.addSubscription('s', channel, STREAM_ID);
-    await reference.addPublication('p', `${channel}|term-length=64k|${position}`, STREAM_ID);
+    await java.addPublication('p', `${channel}|term-length=64k|${position}`, STREAM_ID);
     await node.awaitImages('s', 1);
-    await Promise.all([reference.publish('p', run), node.consume('s', run)]);
-    await reference.closePublication('p');
+    await Promise.all([java.publish('p', run), node.consume('s', run)]);
+    await java.closePublication('p');
     await node.closeSubscription('s');
   });
 
   it('sees a revoked publication as closed', async () => {
-    await reference.addSubscription('s', 'aeron:ipc', STREAM_ID);
+    await java.addSubscription('s', 'aeron:ipc', STREAM_ID);
     await node.addExclusivePublication('p', 'aeron:ipc?term-length=64k', STREAM_ID);
-    await reference.awaitImages('s', 1);
+    await java.awaitImages('s', 1);
     await node.revoke('p');
-    await reference.awaitImages('s', 0);
-    await reference.closeSubscription('s');
+    await java.awaitImages('s', 0);
+    await java.closeSubscription('s');
   });
 
   // It would not answer, because it ignores the sender of unknown commands.
@@ -68,21 +68,21 @@ describe.each(REFERENCE_VERSIONS.slice(1))('on the driver of io.aeron:aeron-all:
   it('is not sent the rejection of an image', async () => {
     for (const channel of [`aeron:udp?endpoint=127.0.0.1:${await freePort()}`, 'aeron:ipc']) {
       await node.addSubscription('s', channel, STREAM_ID);
-      await reference.addPublication('p', `${channel}${channel.includes('?') ? '|' : '?'}term-length=64k`, STREAM_ID);
+      await java.addPublication('p', `${channel}${channel.includes('?') ? '|' : '?'}term-length=64k`, STREAM_ID);
       await node.awaitImages('s', 1);
       await expect(node.reject('s', 'not wanted')).rejects.toThrow(`rejecting an image ${TOO_OLD}${version}`);
-      await reference.closePublication('p');
+      await java.closePublication('p');
       await node.closeSubscription('s');
     }
   });
 });
 
-describe.each(REFERENCE_VERSIONS.slice(1))('a client of io.aeron:aeron-all:%s on our driver', (version) => {
+describe.each(JAVA_AERON_VERSIONS.slice(1))('a client of io.aeron:aeron-all:%s on our driver', (version) => {
   const setting = new Setting(version);
   afterAll(() => setting.close(), 60 * SECONDS);
 
   it('can remove destinations, but not by id, because this command id has another meaning now', async () => {
-    const client = await setting.client('reference', await setting.driver('aeronmd'));
+    const client = await setting.client('java', await setting.driver('aeronmd'));
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     await client.addExclusivePublication('p', 'aeron:udp?control-mode=manual|term-length=64k', STREAM_ID);
     const id = await client.asyncAddDestination('p', channel);

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describeClientOperations } from './suite.ts';
 
-describeClientOperations('reference');
+describeClientOperations('java');

@@ -2,7 +2,7 @@
 import { environmentName } from '@aeron/core/internal';
 import { driverSettings } from './driver-config.ts';
 
-/** System properties of the reference's Java driver, without `aeron.`. */
+/** System properties of Aeron's Java driver, without `aeron.`. */
 const PROPERTIES = `
   CongestionControl.supplier CubicCongestionControl.initialRtt CubicCongestionControl.measureRtt
   CubicCongestionControl.tcpMode PreferredMulticastFlowControl.asf ReceiveChannelEndpoint.supplier
@@ -69,7 +69,7 @@ const VARIABLES = `
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
 
-describe('the settings of the reference', () => {
+describe('the settings of Aeron', () => {
   const rows = Object.values(driverSettings.rows);
 
   it.each(words(PROPERTIES))('has aeron.%s', (name) => {

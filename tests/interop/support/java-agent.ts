@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reference's event logging, as the agent that it was up to 1.52, and its records with the lines that it makes of
+ * Java Aeron's event logging, as the agent that it was up to 1.52, and its records with the lines that it makes of
  * them.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -21,7 +21,7 @@ export interface EventRecord {
   readonly bytes: Buffer;
 }
 
-/** With the line that the reference prints of it; empty when it does not know the event. */
+/** With the line that Java Aeron prints of it; empty when it does not know the event. */
 export interface ReadRecord extends EventRecord {
   readonly line: string;
 }
@@ -50,8 +50,8 @@ function javaArguments(): string[] {
   ];
 }
 
-/** A driver of the reference that logs all its events into a file, for {@link readRecords}. */
-export function spawnLoggingReference(file: string, settings: Readonly<Record<string, string>>) {
+/** A Java driver that logs all its events into a file, for {@link readRecords}. */
+export function spawnLoggingJava(file: string, settings: Readonly<Record<string, string>>) {
   const all = {
     ...settings,
     'aeron.event.log': 'all',
@@ -65,8 +65,8 @@ export function spawnLoggingReference(file: string, settings: Readonly<Record<st
   });
 }
 
-/** Has the reference read records. @param file scratch space. */
-export function readByReference(records: readonly EventRecord[], file: string): ReadRecord[] {
+/** Has Java Aeron read records. @param file scratch space. */
+export function readByJava(records: readonly EventRecord[], file: string): ReadRecord[] {
   writeFileSync(
     file,
     Buffer.concat(

@@ -14,7 +14,7 @@ const LONG_DURATION = new RegExp(
 const CHANNEL_FIELD = /(channel|destination)$/i;
 
 /** Writes `linger=1m` as `linger=60s`, and leaves everything else as it is. */
-function withReferenceUnits(channel: string): string {
+function withAeronUnits(channel: string): string {
   return channel.replace(LONG_DURATION, (text) => {
     const durationNs = parseDurationNs(text);
     return durationNs === undefined ? text : formatDurationNs(durationNs); // the driver refuses it, and says why
@@ -22,11 +22,11 @@ function withReferenceUnits(channel: string): string {
 }
 
 /** Does the same for each field of a message that holds a channel. @returns `fields` itself if none has changed. */
-export function channelsWithReferenceUnits<Fields extends object>(fields: Fields): Fields {
+export function channelsWithAeronUnits<Fields extends object>(fields: Fields): Fields {
   let result = fields;
   for (const name in fields) {
     const given = fields[name];
-    const channel = typeof given === 'string' && CHANNEL_FIELD.test(name) ? withReferenceUnits(given) : given;
+    const channel = typeof given === 'string' && CHANNEL_FIELD.test(name) ? withAeronUnits(given) : given;
     if (channel !== given) {
       result = { ...result, [name]: channel };
     }

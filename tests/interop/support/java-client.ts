@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The reference's client, in a process of its own. */
+/** The Java client, in a process of its own. */
 import type {
   AsyncKind,
   ConsumeWay,
@@ -10,20 +10,20 @@ import type {
   PublicationInfo,
   PublishWay,
 } from './interop-client.ts';
-import { ReferencePeer } from './reference-peer.ts';
+import { JavaPeer } from './java-peer.ts';
 
-export class ReferenceClient implements InteropClient {
-  readonly kind = 'reference';
-  readonly #peer: ReferencePeer;
+export class JavaClient implements InteropClient {
+  readonly kind = 'java';
+  readonly #peer: JavaPeer;
 
-  constructor(peer: ReferencePeer) {
+  constructor(peer: JavaPeer) {
     this.#peer = peer;
   }
 
-  static async connect(directory: string, referenceVersion: string, driverTimeoutMs: number): Promise<InteropClient> {
-    const peer = await ReferencePeer.start(referenceVersion);
+  static async connect(directory: string, aeronVersion: string, driverTimeoutMs: number): Promise<InteropClient> {
+    const peer = await JavaPeer.start(aeronVersion);
     await peer.call('connect', directory, driverTimeoutMs);
-    return new ReferenceClient(peer);
+    return new JavaClient(peer);
   }
 
   async addPublication(name: string, channel: string, streamId: number): Promise<number> {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds Java and Maven, compiles the reference's side of the tests and says how to run it. */
+/** Finds Java and Maven, compiles the Java side of the tests and says how to run it. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isKnown, NEWEST_VERSION } from './reference-versions.ts';
+import { isKnown, NEWEST_VERSION } from './java-versions.ts';
 
 const JAVA_MINIMUM = 17;
 /** The sides of archive and cluster need classes that older versions lack. */
@@ -24,38 +24,38 @@ export function missingTools(): string | undefined {
   return undefined;
 }
 
-/** Compiles against the reference version; throws with Maven's output if that fails. */
-export function compilePeer(referenceVersion: string): void {
+/** Compiles against that version of Java Aeron; throws with Maven's output if that fails. */
+export function compilePeer(aeronVersion: string): void {
   const result = spawnSync(
     'mvn',
     [
       '-q',
       '-B',
-      `-Daeron.version=${referenceVersion}`,
-      `-DbuildDirectory=${buildFolder(referenceVersion)}`,
-      ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(referenceVersion)
+      `-Daeron.version=${aeronVersion}`,
+      `-DbuildDirectory=${buildFolder(aeronVersion)}`,
+      ...(VERSIONS_WITHOUT_ARCHIVE_TESTS.includes(aeronVersion)
         ? ['-DexcludedSources=interop/Archive*', '-DexcludedClusterSources=interop/Cluster*']
-        : isKnown('persistent-subscription', referenceVersion, 'reference')
+        : isKnown('persistent-subscription', aeronVersion, 'java')
           ? []
           : ['-DexcludedSources=interop/ArchivePersistent*']),
       'compile',
       'dependency:build-classpath',
-      `-Dmdep.outputFile=${classpathFile(referenceVersion)}`,
+      `-Dmdep.outputFile=${classpathFile(aeronVersion)}`,
     ],
     { cwd: project, encoding: 'utf8' },
   );
   if (result.status !== 0) {
-    throw new Error(`mvn failed for reference ${referenceVersion}: ${result.stdout}${result.stderr}`);
+    throw new Error(`mvn failed for Java Aeron ${aeronVersion}: ${result.stdout}${result.stderr}`);
   }
 }
 
 /** What a peer can run: driver and clients; many of them, with archives; nodes of a cluster. */
 export type PeerClass = 'Peer' | 'ArchivePeers' | 'ClusterPeer';
 
-/** Arguments of `java` that start a peer of a reference version. */
-export function peerArguments(referenceVersion: string, mainClass: PeerClass = 'Peer'): string[] {
-  const dependencies = readFileSync(classpathFile(referenceVersion), 'utf8').trim();
-  const classes = join(project, buildFolder(referenceVersion), 'classes');
+/** Arguments of `java` that start a peer with that version of Java Aeron. */
+export function peerArguments(aeronVersion: string, mainClass: PeerClass = 'Peer'): string[] {
+  const dependencies = readFileSync(classpathFile(aeronVersion), 'utf8').trim();
+  const classes = join(project, buildFolder(aeronVersion), 'classes');
   return [
     '--add-opens',
     'java.base/jdk.internal.misc=ALL-UNNAMED',
@@ -66,17 +66,17 @@ export function peerArguments(referenceVersion: string, mainClass: PeerClass = '
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
     // Older drivers refuse response channels without it.
-    ...(referenceVersion === NEWEST_VERSION ? [] : ['-Daeron.enable.experimental.features=true']),
+    ...(aeronVersion === NEWEST_VERSION ? [] : ['-Daeron.enable.experimental.features=true']),
     '-cp',
     `${classes}:${dependencies}`,
     `interop.${mainClass}`,
   ];
 }
 
-function buildFolder(referenceVersion: string): string {
-  return join('target', referenceVersion);
+function buildFolder(aeronVersion: string): string {
+  return join('target', aeronVersion);
 }
 
-function classpathFile(referenceVersion: string): string {
-  return join(project, buildFolder(referenceVersion), 'classpath.txt');
+function classpathFile(aeronVersion: string): string {
+  return join(project, buildFolder(aeronVersion), 'classpath.txt');
 }

@@ -2,4 +2,4 @@
 // In CI, this feature is tested by interop/udp-loss, interop/udp-groups and sim/udp/faults.
 import { describeGroupLoss } from './suite.ts';
 
-describeGroupLoss('reference');
+describeGroupLoss('java');

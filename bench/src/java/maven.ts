@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Compiles the reference's programs if Java and Maven are available, and knows how to run them. */
+/** Compiles the Java programs if a JDK and Maven are available, and knows how to run them. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const REFERENCE_VERSION = '1.51.0';
+export const JAVA_AERON_VERSION = '1.51.0';
 
 const JAVA_MINIMUM = 17;
 /** Relative to bench/dist. */
 const PROJECT = fileURLToPath(new URL('../java', import.meta.url));
 const CLASSPATH_FILE = 'target/classpath.txt';
 
-/** How to run the reference's programs, or the reason why that is not possible. */
-export type Reference = { readonly options: readonly string[]; readonly main: string } | { readonly missing: string };
+/** How to run the Java programs, or the reason why that is not possible. */
+export type JavaPrograms =
+  | { readonly options: readonly string[]; readonly main: string }
+  | { readonly missing: string };
 
 /** Compiles the programs. */
-export function prepareReference(): Reference {
+export function prepareJavaPrograms(): JavaPrograms {
   const java = spawnSync('java', ['-version'], { encoding: 'utf8' });
   const version = Number(/version "(\d+)/.exec(java.stderr ?? '')?.[1] ?? 0);
   if (version < JAVA_MINIMUM) {
@@ -27,7 +29,7 @@ export function prepareReference(): Reference {
     [
       '-q',
       '-B',
-      `-Daeron.version=${REFERENCE_VERSION}`,
+      `-Daeron.version=${JAVA_AERON_VERSION}`,
       'compile',
       'dependency:build-classpath',
       `-Dmdep.outputFile=${CLASSPATH_FILE}`,
@@ -36,7 +38,7 @@ export function prepareReference(): Reference {
   );
   if (maven.status !== 0) {
     const reason = maven.error?.message ?? `${maven.stdout}${maven.stderr}`.trim().split('\n')[0];
-    return { missing: `Maven could not compile against io.aeron:aeron-all:${REFERENCE_VERSION} (${reason})` };
+    return { missing: `Maven could not compile against io.aeron:aeron-all:${JAVA_AERON_VERSION} (${reason})` };
   }
   return { options: javaOptions(), main: 'bench.Programs' };
 }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the operator tools of the reference, which are in its jar, and ours as published. */
+/** Runs the operator tools of Java Aeron, which are in its jar, and ours as published. */
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { peerArguments } from './reference-jar.ts';
+import { peerArguments } from './java-jar.ts';
 
 const OUTPUT_LENGTH_MAX = 64 * 1024 * 1024;
 const SAMPLES = 'io.aeron.samples';
 const PLAIN_JAVA = ['-Dfile.encoding=UTF-8', '-Dsun.stdout.encoding=UTF-8', '-Duser.language=en', '-Duser.country=US'];
 
-/** One of the reference's tools on a directory. @returns what it prints. */
-export async function referenceTool(
+/** One of the Java tools on a directory. @returns what it prints. */
+export async function javaTool(
   version: string,
   directory: string,
   [name = '', ...args]: readonly string[],

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describeIpc } from './suite.ts';
 
-describeIpc('reference');
+describeIpc('java');

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A process with the reference's side of a test. It executes one command per line. */
+/** A process with the Java side of a test. It executes one command per line. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { type PeerClass, peerArguments } from './reference-jar.ts';
+import { type PeerClass, peerArguments } from './java-jar.ts';
 
 const ANSWER_LIMIT_MS = 90_000;
 const END_LIMIT_MS = 40_000;
 
-/** The reference refused: `kind` is the simple name of its exception. */
-export class RefusalByReference extends Error {
-  override readonly name = 'RefusalByReference';
+/** Java Aeron refused: `kind` is the simple name of its exception. */
+export class RefusalByJava extends Error {
+  override readonly name = 'RefusalByJava';
   readonly kind: string;
 
   constructor(kind: string, message: string) {
@@ -36,7 +36,7 @@ interface Waiting {
   readonly onEnd: () => void;
 }
 
-export class ReferencePeer {
+export class JavaPeer {
   readonly process: ChildProcess;
   readonly #connection: PeerConnection;
   #waiting: Waiting[] = [];
@@ -58,9 +58,9 @@ export class ReferencePeer {
   }
 
   /** Starts a process for a peer. */
-  static start(referenceVersion: string, mainClass?: PeerClass): Promise<ReferencePeer> {
-    const child = spawn('java', peerArguments(referenceVersion, mainClass), { stdio: ['pipe', 'pipe', 'pipe'] });
-    return ReferencePeer.over({
+  static start(aeronVersion: string, mainClass?: PeerClass): Promise<JavaPeer> {
+    const child = spawn('java', peerArguments(aeronVersion, mainClass), { stdio: ['pipe', 'pipe', 'pipe'] });
+    return JavaPeer.over({
       process: child,
       commands: child.stdin,
       answers: child.stdout,
@@ -70,22 +70,22 @@ export class ReferencePeer {
   }
 
   /** The peer behind a connection, as soon as it listens. */
-  static async over(connection: PeerConnection): Promise<ReferencePeer> {
-    const peer = new ReferencePeer(connection);
+  static async over(connection: PeerConnection): Promise<JavaPeer> {
+    const peer = new JavaPeer(connection);
     const first = await peer.#nextLine('start');
     if (first !== 'ready') {
-      throw new Error(`the reference's peer said: ${first} ${connection.errorOutput()}`);
+      throw new Error(`the Java peer said: ${first} ${connection.errorOutput()}`);
     }
     return peer;
   }
 
-  /** Runs one command. @returns its values. @throws RefusalByReference when the reference refuses. */
+  /** Runs one command. @returns its values. @throws RefusalByJava when Java Aeron refuses. */
   async call(command: string, ...args: (string | number)[]): Promise<string[]> {
     const answer = this.#nextLine(command);
     this.#connection.commands.write(`${[command, ...args].join('\t')}\n`);
     const [status, ...values] = (await answer).split('\t');
     if (status === 'err') {
-      throw new RefusalByReference(values[0] ?? '', values[1] ?? '');
+      throw new RefusalByJava(values[0] ?? '', values[1] ?? '');
     }
     return values;
   }
@@ -110,7 +110,7 @@ export class ReferencePeer {
       const fail = (why: string): void => {
         clearTimeout(timer);
         const output = this.#connection.errorOutput().slice(-2000);
-        reject(new Error(`${command}: the reference's peer ${why} ${output}`));
+        reject(new Error(`${command}: the Java peer ${why} ${output}`));
       };
       const timer = setTimeout(() => fail(`gave no answer within ${ANSWER_LIMIT_MS} ms`), ANSWER_LIMIT_MS);
       if (this.#hasEnded) {

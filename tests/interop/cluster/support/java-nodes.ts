@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How `ClusterNodes` starts nodes that are the reference's, wholly or in part. */
+/** How `ClusterNodes` starts nodes that are Java Aeron's, wholly or in part. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { ClusterNodes, type ClusterNodesOptions, type Launcher } from '../../../support/cluster-nodes.ts';
 import { readCounters } from '../../../support/member-status.ts';
 import { LONG_LEADER_TIMEOUTS, LONG_TIMEOUTS } from '../../../support/timeouts.ts';
-import { ReferencePeer } from '../../support/reference-peer.ts';
-import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
+import { JavaPeer } from '../../support/java-peer.ts';
+import { JAVA_AERON_VERSION } from '../../support/java-versions.ts';
 
-export const CLUSTER_VERSION = REFERENCE_VERSION;
+export const CLUSTER_VERSION = JAVA_AERON_VERSION;
 
 /** Who runs consensus module and service of a node. */
-export type NodeKind = 'ours' | 'reference' | 'our module, reference service' | 'reference module, our service';
+export type NodeKind = 'ours' | 'java' | 'our module, Java service' | 'Java module, our service';
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -45,8 +45,8 @@ export function ofKind(kind: NodeKind, ownProperties: Properties = {}): Launcher
     if (kind === 'ours') {
       return nodes.runProgram(memberId, ownProperties);
     }
-    const peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
-    const hasOurDriver = kind === 'our module, reference service';
+    const peer = await JavaPeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    const hasOurDriver = kind === 'our module, Java service';
     nodes.attach(memberId, {
       driverPid: hasOurDriver ? undefined : peer.process.pid,
       stop: () => peer.stop(),
@@ -57,30 +57,30 @@ export function ofKind(kind: NodeKind, ownProperties: Properties = {}): Launcher
       await peer.call('service', 'service', nodes.directory(memberId, 'driver'), nodes.directory(memberId));
       return;
     }
-    await startInPeer(peer, nodes, memberId, kind === 'reference');
-    if (kind !== 'reference') {
+    await startInPeer(peer, nodes, memberId, kind === 'java');
+    if (kind !== 'java') {
       await nodes.runProgram(memberId, ownProperties, ['--parts', 'service']);
     }
   };
 }
 
-/** For clusters in which each node is wholly ours or wholly the reference's. */
+/** For clusters in which each node is wholly ours or wholly Java Aeron's. */
 export function kindOf(nodes: ClusterNodes, memberId: number): NodeKind {
-  return nodes.isOurs(memberId) ? 'ours' : 'reference';
+  return nodes.isOurs(memberId) ? 'ours' : 'java';
 }
 
-/** Kills a node, so that one of the reference can start on its files at once. */
+/** Kills a node, so that a Java node can start on its files at once. */
 export async function killForRestart(nodes: ClusterNodes, memberId: number): Promise<void> {
   await nodes.kill(memberId);
-  // The reference would take them for those of a running node until its driver timeout, and refuse to start.
+  // Java Aeron would take them for those of a running node until its driver timeout, and refuse to start.
   for (const file of MARK_FILES) {
     rmSync(join(nodes.directory(memberId), file), { force: true });
   }
 }
 
 /**
- * Waits until all running nodes have committed the same log, and their services have read it. A service of the
- * reference that is behind when its leader goes never joins the next log (docs/interop.md).
+ * Waits until all running nodes have committed the same log, and their services have read it. A Java
+ * service that is behind when its leader goes never joins the next log (docs/interop.md).
  *
  * @returns the id of the leader.
  */
@@ -100,15 +100,15 @@ export function untilLevel(nodes: ClusterNodes): Promise<number> {
   }, 'all nodes have the same log');
 }
 
-export interface ReferenceNodesOptions extends Pick<ClusterNodesOptions, 'count' | 'properties'> {
-  /** Whether the nodes run the reference's echo service, which answers `number:text`. Default true. */
+export interface JavaNodesOptions extends Pick<ClusterNodesOptions, 'count' | 'properties'> {
+  /** Whether the nodes run the Java echo service, which answers `number:text`. Default true. */
   readonly hasService?: boolean;
 }
 
-/** Starts nodes of the reference in one Java process, which knows each by its member id. Default: one node. */
-export function startReferenceNodes(
-  peer: ReferencePeer,
-  { count = 1, hasService = true, properties }: ReferenceNodesOptions = {},
+/** Starts Java nodes in one Java process, which knows each by its member id. Default: one node. */
+export function startJavaNodes(
+  peer: JavaPeer,
+  { count = 1, hasService = true, properties }: JavaNodesOptions = {},
 ): Promise<ClusterNodes> {
   const launcher: Launcher = async (nodes, memberId) => {
     await startInPeer(peer, nodes, memberId, hasService);
@@ -118,12 +118,7 @@ export function startReferenceNodes(
   return ClusterNodes.start({ count, properties: { ...SETTINGS, ...properties }, launcher });
 }
 
-async function startInPeer(
-  peer: ReferencePeer,
-  nodes: ClusterNodes,
-  memberId: number,
-  hasService: boolean,
-): Promise<void> {
+async function startInPeer(peer: JavaPeer, nodes: ClusterNodes, memberId: number, hasService: boolean): Promise<void> {
   const directories = [nodes.directory(memberId, 'driver'), nodes.directory(memberId)];
   const settings = Object.entries(nodes.properties).map(([name, value]) => `${name}=${value}`);
   await peer.call('node', String(memberId), ...directories, memberId, nodes.members, hasService ? 1 : 0, ...settings);

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describeUdp } from './suite.ts';
 
-describeUdp('aeronmd', 'reference');
+describeUdp('aeronmd', 'java');

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A process with archives and archive clients of the reference: interop.ArchivePeers. The tests of a file share one,
+ * A process with Java archives and archive clients: interop.ArchivePeers. The tests of a file share one,
  * since it takes long to start.
  */
 
@@ -8,14 +8,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
-import { peerArguments } from '../../support/reference-jar.ts';
-import { collect, ReferencePeer } from '../../support/reference-peer.ts';
-import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
+import { peerArguments } from '../../support/java-jar.ts';
+import { collect, JavaPeer } from '../../support/java-peer.ts';
+import { JAVA_AERON_VERSION } from '../../support/java-versions.ts';
 
-/** The version of the reference whose archive is tested. */
-export const ARCHIVE_VERSION = REFERENCE_VERSION;
+/** The version of Java Aeron whose archive is tested. */
+export const ARCHIVE_VERSION = JAVA_AERON_VERSION;
 
-export class ReferenceHost {
+export class JavaHost {
   readonly #process: ChildProcess;
   readonly #port: number;
   readonly #errorOutput: () => string;
@@ -26,21 +26,21 @@ export class ReferenceHost {
     this.#errorOutput = errorOutput;
   }
 
-  static async start(): Promise<ReferenceHost> {
+  static async start(): Promise<JavaHost> {
     const child = spawn('java', peerArguments(ARCHIVE_VERSION, 'ArchivePeers'), { stdio: ['pipe', 'pipe', 'pipe'] });
     const errorOutput = collect(child.stderr);
     const [port] = await Promise.race([once(createInterface({ input: child.stdout }), 'line'), once(child, 'exit')]);
     if (child.exitCode !== null) {
-      throw new Error(`the reference's process has ended: ${errorOutput()}`);
+      throw new Error(`the Java process has ended: ${errorOutput()}`);
     }
-    return new ReferenceHost(child, Number(port), errorOutput);
+    return new JavaHost(child, Number(port), errorOutput);
   }
 
   /** A thread with archives and clients of its own. */
-  async connect(): Promise<ReferencePeer> {
+  async connect(): Promise<JavaPeer> {
     const socket = connect({ port: this.#port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
-    return ReferencePeer.over({
+    return JavaPeer.over({
       process: this.#process,
       commands: socket,
       answers: socket,
@@ -59,11 +59,11 @@ export class ReferenceHost {
   }
 }
 
-let shared: Promise<ReferenceHost> | undefined;
+let shared: Promise<JavaHost> | undefined;
 
 /** The process that the tests of a file share. It ends after the last of them. */
-export function sharedHost(): Promise<ReferenceHost> {
-  shared ??= ReferenceHost.start();
+export function sharedHost(): Promise<JavaHost> {
+  shared ??= JavaHost.start();
   return shared;
 }
 
