@@ -7,9 +7,9 @@ import { MINUTE_MS, PACKAGES, type Packed, packedPackages, root, temporaryFolder
 
 /** By the folder of the package. */
 const PRESETS: Readonly<Record<string, readonly string[]>> = {
-  archive: ['high-throughput-archive', 'lightweight-archive', 'java', 'standard-archive'],
+  archive: ['high-throughput-archive', 'java', 'lightweight-archive', 'standard-archive'],
   cluster: ['java'],
-  driver: ['fan-out', 'low-latency-shared', 'low-latency', 'java', 'throughput'],
+  driver: ['fan-out', 'java', 'low-latency-shared', 'low-latency', 'throughput'],
 };
 /** The largest package is codecs, with every message of archive and cluster in two module formats. */
 const UNPACKED_LENGTH_MAX = 3_200_000;
