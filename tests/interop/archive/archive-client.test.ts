@@ -49,7 +49,7 @@ describe('an ArchiveClient of a Java archive', () => {
     expect(await messagesOf(archive, recordingId)).toEqual(['one', 'two']);
     first.publication.close();
 
-    const second = await archive.resumeRecording(recordingId);
+    const second = await archive.extendRecording(recordingId);
     expect(second.recording).toMatchObject({ recordingId, position });
     await archive.awaitRecorded(recordingId, await second.publication.offerAsync('three'));
     expect(await messagesOf(archive, recordingId)).toEqual(['one', 'two', 'three']);
@@ -84,10 +84,10 @@ describe('an ArchiveClient of a Java archive', () => {
         break;
       }
     }
-    const third = await archive.resumeRecording(recordingId);
+    const third = await archive.extendRecording(recordingId);
     await third.publication.offerAsync('other');
     await archive.awaitRecorded(recordingId, await third.publication.offerAsync('four'));
-    await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'INCARNATION_CHANGED' });
+    await expect(consumeUntil('four')).rejects.toMatchObject({ reason: 'RECORDING_REWRITTEN' });
   });
 
   it('says that the stream to record has no publisher, and records nothing then', async () => {

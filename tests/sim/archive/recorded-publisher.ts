@@ -40,7 +40,7 @@ export class RecordedPublisher extends ArchiveApplication {
     const known = this.stream;
     if (known !== undefined && random.chance(0.7)) {
       this.stream = undefined; // if it can't be continued, the next attempt begins another one
-      const resumed = await client.resumeRecording(known.recordingId);
+      const resumed = await client.extendRecording(known.recordingId);
       this.#checkEnd(known, resumed);
       note('resume', `${known.name} at ${resumed.recording.position}`);
       this.stream = known;

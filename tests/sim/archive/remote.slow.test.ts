@@ -111,10 +111,10 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
     const first = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
     await publish(client, first, 'a');
     first.publication.close();
-    await publish(client, await stage.settle(client.resumeRecording(0)), 'b');
+    await publish(client, await stage.settle(client.extendRecording(0)), 'b');
     await shop.kill();
     const next = await (await start('shop', false)).connect();
-    await publish(next, await stage.settle(next.resumeRecording(0)), 'c');
+    await publish(next, await stage.settle(next.extendRecording(0)), 'c');
     expect(await stage.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
     await expect(stage.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
       "can't receive over IPC",
@@ -153,7 +153,7 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
             return;
           } catch {
             recorded.publication.close();
-            recorded = await client.resumeRecording(0);
+            recorded = await client.extendRecording(0);
           }
         }
       };
@@ -269,7 +269,7 @@ it('a copy keeps its times, also when it is continued, and a consumer goes on in
     await stage.until(() => hasEnded);
     const { startTimestamp, stopTimestamp } = (await stage.settle(client.listRecording(0))) ?? {};
     expect(await stage.settle(copy.listRecording(1))).toMatchObject({ startTimestamp, stopTimestamp });
-    recorded = await stage.settle(client.resumeRecording(0));
+    recorded = await stage.settle(client.extendRecording(0));
   }
   for (const [index, from] of times.entries()) {
     expect(await stage.settle(read(copy.replay(1, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));

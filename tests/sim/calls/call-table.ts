@@ -94,7 +94,7 @@ const ARCHIVE_OPERATIONS: Record<string, unknown[]> = {
   ...Object.fromEntries(
     `stopRecording tryStopRecording tryStopRecordingByIdentity stopAllReplays listRecording getStartPosition getStopPosition
     getRecordingPosition getMaxRecordedPosition getDurablePosition purgeRecording deleteDetachedSegments attachSegments
-    stopReplication tryStopReplication resumeRecording`
+    stopReplication tryStopReplication extendRecording`
       .split(/\s+/)
       .map((name) => [name, [UNKNOWN_ID]]),
   ),
@@ -122,7 +122,7 @@ const NEW_POSITION = { resumes: 'it continues at the end that the recording has 
 const ARCHIVE_POSITIONS: Record<string, Row['except']> = {
   awaitRecorded: OWN_PUBLICATION,
   awaitDurable: OWN_PUBLICATION,
-  resumeRecording: NEW_POSITION,
+  extendRecording: NEW_POSITION,
   replicate: RESUMES,
 };
 

@@ -11,7 +11,7 @@ import { rowsFor } from './call-table.ts';
 
 const STREAM_ID = 1001;
 const SOURCE_CHANNEL = 'aeron:udp?endpoint=localhost:8010';
-const CHANGED = { reason: 'INCARNATION_CHANGED' };
+const CHANGED = { reason: 'RECORDING_REWRITTEN' };
 const OLD = ['a1', 'a2', 'a3'];
 /** The last message is the same in both versions of the recording, as a heartbeat is. */
 const LOST = ['a4', 'a5', 'beat'];
@@ -41,7 +41,7 @@ async function openScene() {
   const record = async (texts: readonly string[]): Promise<number> => {
     const isKnown = (await stage.settle(archive.listRecording(0))) !== undefined;
     recorded = await stage.settle(
-      isKnown ? archive.resumeRecording(0) : archive.addRecordedPublication(IPC, STREAM_ID),
+      isKnown ? archive.extendRecording(0) : archive.addRecordedPublication(IPC, STREAM_ID),
     );
     for (const text of texts) {
       await stage.settle(archive.awaitRecorded(0, await stage.settle(recorded.publication.offerAsync(text))));
@@ -338,7 +338,7 @@ it('a reader of events fails after a restore unless the backup has all that it h
     cluster.permitLoss();
     await stage.restoreAll();
     const other = await connect();
-    const changed = { code: 'INCARNATION_CHANGED' };
+    const changed = { code: 'RECORDING_REWRITTEN' };
     await expect(next(other.events.read({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
     for (const id of [11, 12, 13]) {
       await other.transfer(pay(id));

@@ -30,8 +30,8 @@ import { OwnPublications, type PositionWaitOptions } from './recording/own-publi
 import {
   addRecordedPublication,
   type RecordedPublication,
-  type ResumeOptions,
-  resumeRecording,
+  type ExtendOptions,
+  extendRecording,
 } from './recording/recorded-publication.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';
@@ -228,8 +228,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    *
    * @throws ArchiveError ACTIVE_RECORDING if the recording does not stop in time, UNKNOWN_RECORDING.
    */
-  async resumeRecording(recordingId: number, options: ResumeOptions = {}): Promise<RecordedPublication> {
-    return this.#publications.add(await resumeRecording(this, recordingId, options));
+  async extendRecording(recordingId: number, options: ExtendOptions = {}): Promise<RecordedPublication> {
+    return this.#publications.add(await extendRecording(this, recordingId, options));
   }
 
   /**

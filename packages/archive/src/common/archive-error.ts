@@ -62,7 +62,7 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenTexts({
   INVALID_EXTENSION: {
     value: 9,
     doc: 'The publication does not continue the recording that it was to extend.',
-    advice: 'resumeRecording adds a publication that fits.',
+    advice: 'extendRecording adds a publication that fits.',
   },
   AUTHENTICATION_REJECTED: {
     value: 10,

@@ -86,7 +86,7 @@ describe('a disk that turns read-only', () => {
     expect(await countMessages(recordingId)).toBe(2 * PER_SEGMENT);
 
     stage.host.disk.faults.clear();
-    const resumed = await stage.settle(client.resumeRecording(recordingId));
+    const resumed = await stage.settle(client.extendRecording(recordingId));
     const [end = 0] = await publish(stage, resumed.publication, [MESSAGE]);
     await stage.settle(client.awaitRecorded(recordingId, end));
     await restart();

@@ -57,12 +57,12 @@ export class ProtectedStage {
   }
 
   /** Begins a recording, or resumes this one. */
-  async record(resumedId?: number): Promise<{ readonly publication: Publication; readonly recordingId: number }> {
+  async record(extendedId?: number): Promise<{ readonly publication: Publication; readonly recordingId: number }> {
     const { client } = this;
     const adding =
-      resumedId === undefined
+      extendedId === undefined
         ? client.addRecordedPublication(RECORDED_CHANNEL, 1001)
-        : client.resumeRecording(resumedId);
+        : client.extendRecording(extendedId);
     const { publication, recording } = await this.stage.settle(adding);
     return { publication, recordingId: recording.recordingId };
   }

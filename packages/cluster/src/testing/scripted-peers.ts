@@ -135,7 +135,7 @@ export class ScriptedModule {
       this.#log = await this.#stage.settle(this.#archive.addRecordedPublication(LOG_CHANNEL, LOG_STREAM_ID));
     } else {
       last.publication.close();
-      this.#log = await this.#stage.settle(this.#archive.resumeRecording(last.recording.recordingId));
+      this.#log = await this.#stage.settle(this.#archive.extendRecording(last.recording.recordingId));
     }
     this.join(join);
   }

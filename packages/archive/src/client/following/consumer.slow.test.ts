@@ -51,11 +51,11 @@ describe('a named consumer', () => {
     await publish(first, 'a', 'b', 'c');
     expect(await consume(2)).toEqual(['a', 'b']);
     first.publication.close();
-    const second = await stage.settle(archive.resumeRecording(0));
+    const second = await stage.settle(archive.extendRecording(0));
     await publish(second, 'd');
     expect(await consume(2)).toEqual(['c', 'd']);
     second.publication.close();
-    const resumed = await stage.settle(archive.resumeRecording(second.recording.recordingId));
+    const resumed = await stage.settle(archive.extendRecording(second.recording.recordingId));
     await publish(resumed, 'e', 'f');
     expect(await consume(1)).toEqual(['e']);
     expect(await consume(1)).toEqual(['f']);
@@ -92,7 +92,7 @@ describe('a named consumer', () => {
     await publish(first, 'a');
     stage.host.setClockBy(-15_000);
     first.publication.close();
-    const second = await stage.settle(archive.resumeRecording(0));
+    const second = await stage.settle(archive.extendRecording(0));
     await publish(second, 'b');
     second.publication.close();
     await stage.poll(async () => (await archive.getStopPosition(second.recording.recordingId)) >= 0);
@@ -190,7 +190,7 @@ describe('a named consumer', () => {
       await publish(publisher, ...messages);
       if (random.chance(0.5)) {
         publisher.publication.close();
-        publisher = await stage.settle(archive.resumeRecording(0));
+        publisher = await stage.settle(archive.extendRecording(0));
       }
       await stage.advance(random.nextInt(1000));
       controller.abort();

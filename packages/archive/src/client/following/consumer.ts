@@ -13,7 +13,7 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
-import { incarnationChanged, recordingNotFound } from './follow-error.ts';
+import { recordingRewritten, recordingNotFound } from './follow-error.ts';
 import { type FollowListener, type LiveChannel, RecordingFollower } from './follow-recording.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } from './recording-messages.ts';
@@ -148,7 +148,7 @@ export class Consumer implements AsyncIterable<Message> {
       return { ...stored, recordingId };
     }
     if (stored.recordingId === recordingId) {
-      throw incarnationChanged(`recordingId=${recordingId} ${differences}`, this.#advice);
+      throw recordingRewritten(`recordingId=${recordingId} ${differences}`, this.#advice);
     }
     const details = `name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
     const advice = `Give each recording a name of its own. If the consumer is done with the other recording: ${this.#advice}`;

@@ -13,7 +13,7 @@ export const FOLLOW_FAILURES = /* @__PURE__ */ widenTexts({
   STREAM_ID_MISMATCH: 'The recording is of another stream than the live one.',
   INVALID_START_POSITION:
     'The recording does not have the next position to read: it was truncated or purged, or never had it.',
-  INCARNATION_CHANGED:
+  RECORDING_REWRITTEN:
     'The archive no longer has the messages that were read last: it was restored or replaced, it lost power, or the recording was truncated.',
 } as const);
 
@@ -44,10 +44,10 @@ export class FollowError extends AeronError {
 }
 
 /** @param advice says how to go on. */
-export function incarnationChanged(details: string, advice: string): FollowError {
+export function recordingRewritten(details: string, advice: string): FollowError {
   const problem = 'the archive no longer has what was read last, so messages would be skipped';
   const causes = 'It was restored or replaced, it lost power, or the recording was truncated';
-  return new FollowError('INCARNATION_CHANGED', `${problem}: ${details}. ${causes}. ${advice}`);
+  return new FollowError('RECORDING_REWRITTEN', `${problem}: ${details}. ${causes}. ${advice}`);
 }
 
 /** @param advice says how to go on. */

@@ -21,7 +21,7 @@ import { FROM_START } from '../control/replay-params.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure, incarnationChanged, recordingNotFound } from './follow-error.ts';
+import { FollowError, finalFailure, recordingRewritten, recordingNotFound } from './follow-error.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -206,11 +206,11 @@ export class RecordingFollower {
     const { startTimestamp, stopPosition } = descriptor;
     this.#startTimestamp ??= startTimestamp;
     if (startTimestamp !== this.#startTimestamp) {
-      throw this.#incarnationChanged(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
+      throw this.#recordingRewritten(`startTimestamp=${startTimestamp} expected=${this.#startTimestamp}`);
     }
     const readEnd = this.#stream.fingerprint.spans.at(-1)?.[1];
     if (readEnd !== undefined && stopPosition !== ACTIVE && stopPosition < readEnd) {
-      throw this.#incarnationChanged(`stopPosition=${stopPosition}`);
+      throw this.#recordingRewritten(`stopPosition=${stopPosition}`);
     }
     const known = this.#checked?.descriptor;
     // Other data can only come with another publication, or with another run of the archive.
@@ -229,9 +229,9 @@ export class RecordingFollower {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
 
-  #incarnationChanged(details: string): FollowError {
+  #recordingRewritten(details: string): FollowError {
     const { recordingId, advice = READ_AGAIN } = this.#options;
-    return incarnationChanged(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
+    return recordingRewritten(`recordingId=${recordingId} position=${this.#stream.position} ${details}`, advice);
   }
 
   /**
@@ -264,7 +264,7 @@ export class RecordingFollower {
       }
     }
     if (replay === undefined || isSame === false) {
-      throw this.#incarnationChanged(`comparedFrom=${position}`);
+      throw this.#recordingRewritten(`comparedFrom=${position}`);
     }
     this.#checked = isSame ? { session, descriptor } : undefined;
     if (isSame) {
@@ -280,7 +280,7 @@ export class RecordingFollower {
     yield* until('REPLAY', () => recorded.poll(this.#nowNs) || undefined);
     if (recorded.position < position) {
       if (fingerprint.spans.length > 0 && fingerprint.sessionId !== descriptor.sessionId) {
-        throw this.#incarnationChanged(`recordedPosition=${recorded.position}`);
+        throw this.#recordingRewritten(`recordedPosition=${recorded.position}`);
       }
       yield* this.#pause('REPLAY', RETRY_DELAY_MS); // the live stream was read before the archive had written it
       return;

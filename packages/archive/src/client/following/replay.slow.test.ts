@@ -78,7 +78,7 @@ describe('the messages of a recording', () => {
       await publish(10);
       publication.close();
       await stage.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
-      ({ publication } = await stage.settle(archive.resumeRecording(recordingId)));
+      ({ publication } = await stage.settle(archive.extendRecording(recordingId)));
     }
     expect(await stage.settle(reading)).toEqual(upTo(100));
   });
@@ -123,7 +123,7 @@ describe('the messages of a recording', () => {
     await stage.advance(500);
     await stage.settle(archive.truncateRecording(recordingId, startOfSecond));
     const isMissing = { code: 'ARCHIVE', reason: 'INVALID_START_POSITION' };
-    await expect(stage.settle(reading)).rejects.toMatchObject({ code: 'ARCHIVE', reason: 'INCARNATION_CHANGED' });
+    await expect(stage.settle(reading)).rejects.toMatchObject({ code: 'ARCHIVE', reason: 'RECORDING_REWRITTEN' });
     await expect(stage.settle(read({ from: end }))).rejects.toMatchObject(isMissing);
     await stage.settle(archive.purgeSegments(recordingId, startOfSecond));
     await expect(stage.settle(read({ from: 0, end: 'never' }))).rejects.toMatchObject(isMissing);

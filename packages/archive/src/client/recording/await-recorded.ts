@@ -144,7 +144,7 @@ export class AskedRecording {
     // An archive that has restarted may have lost the message, and recorded another one at the same position.
     if (this.#isSessionLost) {
       const advice =
-        'call resumeRecording, then offer again each message with a higher position than the new publication';
+        'call extendRecording, then offer again each message with a higher position than the new publication';
       const text = `lost the connection to the archive, so the message may be lost: ${details()}; ${advice}`;
       return new AeronError('ARCHIVE_DISCONNECTED', text);
     }
@@ -158,7 +158,7 @@ export class AskedRecording {
     }
     if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
       const problem = `the recording has stopped before this position: stopPosition=${stopPosition} ${details()}`;
-      return new AeronError('ARCHIVE', `${problem}; call resumeRecording to continue the recording`);
+      return new AeronError('ARCHIVE', `${problem}; call extendRecording to continue the recording`);
     }
     return undefined;
   }

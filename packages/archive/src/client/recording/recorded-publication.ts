@@ -20,7 +20,7 @@ export interface RecordedPublication {
   readonly recording: StartedRecording;
 }
 
-export interface ResumeOptions extends ArchiveWaitOptions {
+export interface ExtendOptions extends ArchiveWaitOptions {
   /** The channel to publish on. By default it is the recording's previous channel. */
   readonly channel?: string | undefined;
 }
@@ -57,7 +57,7 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = `the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
     const advice =
-      "Name a free port of the archive's machine, as in aeron:udp?endpoint=archive-host:9000. resumeRecording takes it as the option channel";
+      "Name a free port of the archive's machine, as in aeron:udp?endpoint=archive-host:9000. extendRecording takes it as the option channel";
     throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
   }
 }
@@ -72,10 +72,10 @@ function withArchiveAsSubscriber(channel: string): string {
 }
 
 /** Adds a publication that continues a recording. @returns when the archive has extended the recording. */
-export async function resumeRecording(
+export async function extendRecording(
   client: ArchiveAccess,
   recordingId: number,
-  options: ResumeOptions,
+  options: ExtendOptions,
 ): Promise<RecordedPublication> {
   const descriptor = await awaitStopped(client, recordingId, options);
   const uri = ChannelUri.parse(options.channel ?? descriptor.originalChannel);

@@ -64,9 +64,9 @@ describe('recording with an ArchiveClient', () => {
 
   it('refuses to go on with a recording that is active or unknown', async () => {
     const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
-    const resuming = archive.resumeRecording(first.recording.recordingId, { timeoutMs: 100 });
+    const resuming = archive.extendRecording(first.recording.recordingId, { timeoutMs: 100 });
     await expect(stage.settle(resuming)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
-    await expect(stage.settle(archive.resumeRecording(99))).rejects.toMatchObject({ errorCode: 'UNKNOWN_RECORDING' });
+    await expect(stage.settle(archive.extendRecording(99))).rejects.toMatchObject({ errorCode: 'UNKNOWN_RECORDING' });
   });
 
   it('goes on with a recording wherever it has stopped', async () => {
@@ -88,7 +88,7 @@ describe('recording with an ArchiveClient', () => {
         }
         await stage.settle(archive.awaitRecorded(recordingId, end));
         publication.close();
-        const resumed = await stage.settle(archive.resumeRecording(recordingId));
+        const resumed = await stage.settle(archive.extendRecording(recordingId));
         expect(resumed.recording).toMatchObject({ recordingId, position: end });
         publication = resumed.publication;
       }

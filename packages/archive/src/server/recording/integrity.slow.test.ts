@@ -25,8 +25,8 @@ async function open(options: ArchiveOptions = {}, asksForProtection = true): Pro
   await member.connect();
 }
 
-async function record(texts = TEXTS, resumedId?: number) {
-  const { publication, recordingId } = await member.record(resumedId);
+async function record(texts = TEXTS, extendedId?: number) {
+  const { publication, recordingId } = await member.record(extendedId);
   await publish(stage, publication, texts);
   await stage.settle(member.client.awaitRecorded(recordingId, publication.position));
   return publication;
