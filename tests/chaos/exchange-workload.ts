@@ -154,7 +154,7 @@ export class ExchangeWorkload implements Workload {
 
   async #record(): Promise<void> {
     while (!this.#isStopping) {
-      if ((await this.#metric('used{name="eventDiskLength"}')) > 1024 ** 2) {
+      if ((await this.#metric('used{name="eventDiskBytes"}')) > 1024 ** 2) {
         this.#absenceCount++;
         for (let count = 0; count < 3; count++) {
           const recorder = this.#startRecorder();

@@ -59,7 +59,7 @@ export class TopicsWorkload implements Workload {
       `--peers=${this.peers.join()}`,
       `--directory=${dataDirectory}`,
       `--health=0.0.0.0:${HEALTH_PORT}`,
-      '-Daeron.cluster.snapshot.log.length=2m',
+      '-Daeron.cluster.snapshot.log.bytes=2m',
     ];
   }
 

@@ -65,7 +65,7 @@ it('takes properties files and presets, and names sync level 0 @nightly', async 
 it('deletes old snapshots by default, because its service takes snapshots @nightly', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
   await nodes.runProgram(0, {
-    'aeron.cluster.snapshot.log.length': '32',
+    'aeron.cluster.snapshot.log.bytes': '32',
     'aeron.cluster.retention.interval': '100ms',
   });
   const child = nodes.node(0);

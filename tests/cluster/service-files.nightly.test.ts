@@ -24,7 +24,7 @@ it('a backup has the files, a restore brings them back, and damage restarts the 
   await ask('append a 100000 1');
   await ask('check a');
   const endpoint = nodes.endpoints[0]?.[1] ?? '';
-  expect(await clusterTool([backup, 'backup', endpoint])).toMatch(/^0 .*backup is complete: .* addedLength=45\d{5}\b/s);
+  expect(await clusterTool([backup, 'backup', endpoint])).toMatch(/^0 .*backup is complete: .* addedBytes=45\d{5}\b/s);
   expect(await clusterTool([backup, 'verify-backup', SERVICE])).toMatch(/^0 .*backup is verified/s);
   await nodes.stop(0);
   rmSync(nodes.directory(0), { recursive: true });

@@ -198,7 +198,7 @@ it('a standby that joins and a restored backup have the messages and the consume
     rmSync(join(files, name));
   }
   const repaired = await new Child(PROGRAM, ['repair', backup, '--directory', copy.directory(0)]).ended;
-  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^repaired: .*damagedLength=0/s) });
+  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringMatching(/^repaired: .*damagedBytes=0/s) });
   copy.serveTopics(0);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
   expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);

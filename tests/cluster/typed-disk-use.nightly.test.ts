@@ -11,7 +11,7 @@ import { until } from '../support/until.ts';
 
 const MIB = 1024 ** 2;
 /** The default of `serve` for the log between two snapshots. */
-const SNAPSHOT_LOG_LENGTH = 128 * MIB;
+const SNAPSHOT_LOG_BYTES = 128 * MIB;
 const TEXT = 'x'.repeat(400_000);
 
 const directory = mkdtempSync(join(tmpdir(), 'aeron-typed-'));
@@ -28,12 +28,12 @@ it('disk use stays bounded by default', async () => {
   await using member = await serve(service, { directory, self: await freeAddress() });
   const client = await member.connect({ connectTimeoutMs: 120_000 });
   for (let round = 1; round <= 4; round++) {
-    for (let length = 0; length < 1.02 * SNAPSHOT_LOG_LENGTH; length += 4 * TEXT.length) {
+    for (let length = 0; length < 1.02 * SNAPSHOT_LOG_BYTES; length += 4 * TEXT.length) {
       await Promise.all([1, 2, 3, 4].map(() => client.take(TEXT, { timeoutMs: 120_000 })));
     }
     // The log begins at the older of two snapshots, in a segment that is deleted only as a whole.
     await until(
-      () => diskUse() < 2.75 * SNAPSHOT_LOG_LENGTH,
+      () => diskUse() < 2.75 * SNAPSHOT_LOG_BYTES,
       () => `old segments are deleted: round=${round} diskUse=${diskUse()}`,
       120_000,
     );

@@ -74,7 +74,7 @@ export function readClassicRecord(typeId: number, record: Buffer): LogEvent {
     timeNs: Number(record.readBigInt64LE(8)),
     fields: Object.keys(row.fields).map((field) => ({ name: field, value: values.get(field) as LogValue })),
     isTruncated: originalLength > captureLength,
-    recordLength: originalLength,
+    recordBytes: originalLength,
   };
 }
 

@@ -47,7 +47,7 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
       `-p${address.split(':')[1]}`,
     ],
     {
-      'aeron.cluster.snapshot.log.length': '7m',
+      'aeron.cluster.snapshot.log.bytes': '7m',
       'aeron.cluster.retention.snapshots': '5',
       'aeron.term.buffer.length': '1m',
       'aeron.driver.dormant.park.period': '30ms',
@@ -56,7 +56,7 @@ const LAUNCHERS: [string, (place: Place) => string[], Record<string, string>][] 
   [
     'serve',
     ({ address, folder }) => [launch, 'serve', address, folder],
-    { 'aeron.cluster.snapshot.log.length': '7m', 'aeron.cluster.snapshot.interval': '100s' },
+    { 'aeron.cluster.snapshot.log.bytes': '7m', 'aeron.cluster.snapshot.interval': '100s' },
   ],
   [
     'connect',

@@ -89,7 +89,7 @@ groups:
           summary: '{{ $labels.instance }} has only {{ $value | humanize1024 }}B of shared memory left, so new clients may be refused.'
           description: 'Enlarge /dev/shm, for example with the option --shm-size of Docker.'
       - alert: AeronServiceLimitNear
-        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryLength|topicDiskLength|deadLetterDiskLength|heldMemoryLength|topicNames|consumerNames|topicConsumers|readers|grants"} / aeron_service_limit) > 0.8'
+        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryBytes|topicDiskBytes|deadLetterDiskBytes|heldMemoryBytes|topicNames|consumerNames|topicConsumers|readers|grants"} / aeron_service_limit) > 0.8'
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -26,7 +26,7 @@ export {
 } from './config/consensus-module-config.ts';
 export type { AppVersionValidator } from './config/versions.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/versions.ts';
-export { FILE_BLOCK_HEADER_LENGTH, type FileBlock } from './files/file-blocks.ts';
+export { FILE_BLOCK_HEADER_BYTES, type FileBlock } from './files/file-blocks.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export type {
   ConsensusModuleControl,

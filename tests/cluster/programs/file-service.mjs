@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster';
+import { FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster';
 
 /** A service with files. `append NAME LENGTH COUNT` adds to COUNT files, and `check NAME` reads one. */
 export function createService() {
@@ -14,10 +14,10 @@ export function createService() {
     onSessionMessage(session, _timestamp, buffer, offset, length) {
       const [verb, name, size, count] = Buffer.from(buffer.subarray(offset, length)).toString().split(' ');
       for (let index = 0; verb === 'append' && index < Number(count); index++) {
-        files.append(`${name}${index || ''}`, Buffer.alloc(Number(size) - FILE_BLOCK_HEADER_LENGTH, 'x'));
+        files.append(`${name}${index || ''}`, Buffer.alloc(Number(size) - FILE_BLOCK_HEADER_BYTES, 'x'));
       }
       for (let position = 0; verb === 'check' && position < files.length(name); ) {
-        position += FILE_BLOCK_HEADER_LENGTH + files.read(name, position).length;
+        position += FILE_BLOCK_HEADER_BYTES + files.read(name, position).length;
       }
       session?.send(String(files.length(name)));
     },

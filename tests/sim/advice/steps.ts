@@ -127,7 +127,7 @@ const STEPS: Record<Step, (advice: Advice) => Promise<unknown>> = {
   },
   SET_LIMIT: ({ site, machine, command }) => site.shell(machine, command.replace('SIZE', '64m')),
   LOWER_LIMIT: ({ site, machine, command }) =>
-    site.shell(machine, command.replace('NAME SIZE', 'tableMemoryLength 64m')),
+    site.shell(machine, command.replace('NAME SIZE', 'tableMemoryBytes 64m')),
   UPGRADE: upgrade,
   UPGRADE_ALL: upgrade,
   NEW_LOG({ site, command }) {

@@ -258,20 +258,20 @@ const OTHER_TROUBLES = {
     provoke: readDamaged,
   },
   TOPICS_FULL: {
-    says: 'name=topicDiskLength',
+    says: 'name=topicDiskBytes',
     steps: ['SET_LIMIT'],
     sizes: [1, 3],
     async provoke(site) {
-      await site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit topicDiskLength 128k');
+      await site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit topicDiskBytes 128k');
       return await site.publish('refused').catch((error) => error);
     },
   },
   IDS_FULL: {
-    says: 'name=keyMemoryLength',
+    says: 'name=keyMemoryBytes',
     steps: ['SET_LIMIT'],
     sizes: [1],
     async provoke(site) {
-      await site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit keyMemoryLength 64k');
+      await site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit keyMemoryBytes 64k');
       await using client = await site.connect();
       const topic = await client.topic('other');
       const results = await Promise.allSettled(range(2000).map((id) => topic.publish('', { id: `${id}` })));
@@ -282,7 +282,7 @@ const OTHER_TROUBLES = {
     says: 'can run out of heap',
     steps: ['LOWER_LIMIT'],
     sizes: [1],
-    provoke: (site) => site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit tableMemoryLength 8g'),
+    provoke: (site) => site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit tableMemoryBytes 8g'),
   },
   LOG_VERSION: {
     says: 'refuses entries of another minor version',

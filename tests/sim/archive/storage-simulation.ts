@@ -143,7 +143,7 @@ export class StorageSimulation implements SimulatedRun {
       catalogFileSyncLevel: fileSyncLevel,
       fileSyncLevel,
       fileSyncIntervalNs: random.pick([0, 5, 50]) * NS_PER_MS,
-      fileSyncLength: random.pick([undefined, 30_000]),
+      fileSyncBytes: random.pick([undefined, 30_000]),
       recordChecksum: undefined,
     };
     platform.files.createDirectories(DIRECTORY);

@@ -304,7 +304,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'ClientBase.setLimit': call(
     ({ typed }) =>
       () =>
-        typed.setLimit('tableMemoryLength', null),
+        typed.setLimit('tableMemoryBytes', null),
   ),
   'AdminCalls.grant': onTyped(({ admin }) => admin.grant('ann', ['read'], 't')),
   'AdminCalls.revoke': onTyped(({ admin }) => admin.revoke('ann', ['read'], 't')),

@@ -88,7 +88,7 @@ const SIZE_READERS: Record<string, Read> = {
   applyRetention: (text) => Number(retentionFields({ maxBytes: text }).maxBytes),
   'a replay': (text) => Number(replayFields(0, IPC, 1, { fileIoMaxLength: text }).fileIoMaxLength),
   'a replication': (text) => replicationFields({ fileIoMaxLength: text }).fileIoMaxLength,
-  'the limits of a service': (text) => limitsOf({ tableMemoryLength: text }).tableMemoryLength,
+  'the limits of a service': (text) => limitsOf({ tableMemoryBytes: text }).tableMemoryBytes,
   topics: (text) => boundedBytes('maxBytes', text, 1),
 };
 

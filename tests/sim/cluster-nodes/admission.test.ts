@@ -217,7 +217,7 @@ it.each([30, 7000])(
 );
 
 it('bounds the memory for all sessions of a caller that reads no answers @nightly', () =>
-  run({ properties: { 'aeron.cluster.service.egress.queue.length': '200k' } }, async (cluster, light, connect) => {
+  run({ properties: { 'aeron.cluster.service.egress.queue.bytes': '200k' } }, async (cluster, light, connect) => {
     // All answers of one session fit its own limit, so only that of the caller can close it.
     const clients = await Promise.all(Array.from({ length: 16 }, () => connect()));
     for (const client of clients) {

@@ -99,7 +99,7 @@ it.each([
     'aeron:udp?endpoint=clients:7000|owner=address:10.9.9.9',
   ],
 ] as const)('%s goes on at speed within the memory of its peer @nightly', (_, from, to, channel) =>
-  onMember({ 'aeron.driver.peer.max.memory': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
+  onMember({ 'aeron.driver.peer.max.memory.bytes': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
     const { cluster, member } = scene;
     const subscription = await scene[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
     const publication = await scene[from].addExclusivePublication(channel, 1);
@@ -215,7 +215,7 @@ it('the consensus channel assembles the long messages of a stranger one after th
   }));
 
 it('long messages beyond the limit for assembly all arrive, one after the other @nightly', () =>
-  onMember({ 'aeron.cluster.peer.max.assembly.length': '4k' }, async ({ cluster, member }) => {
+  onMember({ 'aeron.cluster.peer.max.assembly.bytes': '4k' }, async ({ cluster, member }) => {
     const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
     const answers = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
     for (const client of clients) {

@@ -9,19 +9,19 @@ it('a catch-up shows in counters, and begins again if it stands still @nightly',
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
     const late = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
-    const value = (name: 'CATCHUP_DISTANCE' | 'CATCHUP_LENGTH') => late.counter(name)?.get() ?? 0;
+    const value = (name: 'CATCHUP_DISTANCE' | 'CATCHUP_BYTES') => late.counter(name)?.get() ?? 0;
     late.kill();
     for (let i = 0; i < 400; i++) {
       await client.request('x'.repeat(8000), () => true);
     }
     late.start();
-    await cluster.until(() => value('CATCHUP_LENGTH') > 0);
+    await cluster.until(() => value('CATCHUP_BYTES') > 0);
     leader.pause('archive');
     await cluster.until(() => hasReported(late, 'catching up makes no progress'));
     expect(value('CATCHUP_DISTANCE')).toBeGreaterThan(0);
     await cluster.recover();
     expect(value('CATCHUP_DISTANCE')).toBe(0);
-    expect(value('CATCHUP_LENGTH')).toBeGreaterThan(400 * 8000);
+    expect(value('CATCHUP_BYTES')).toBeGreaterThan(400 * 8000);
   }));
 
 it('log and ingress go to multicast groups, also after a change of leader', () => {

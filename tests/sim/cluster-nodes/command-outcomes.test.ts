@@ -100,11 +100,11 @@ it('members shows, at any member, who leads, who is reachable and who is behind 
       role: 'voter',
       isReachable: true,
       isInStep: true,
-      behindLength: 0,
+      behindBytes: 0,
     });
-    expect(shown.members[dead.id].behindLength).toBeGreaterThan(0);
-    expect(shown.members[3]).toMatchObject({ role: 'learner', isReachable: false, silentMs: null, behindLength: null });
+    expect(shown.members[dead.id].behindBytes).toBeGreaterThan(0);
+    expect(shown.members[3]).toMatchObject({ role: 'learner', isReachable: false, silentMs: null, behindBytes: null });
     expect((await tool(cluster, alive, ['members']))[1]).toMatch(
-      new RegExp(`member ${dead.id} is a voter, and is not reachable: .* silentMs=\\d+ behindLength=[1-9]`),
+      new RegExp(`member ${dead.id} is a voter, and is not reachable: .* silentMs=\\d+ behindBytes=[1-9]`),
     );
   }));

@@ -5,7 +5,7 @@
  *
  *     append NAME LENGTH [COUNT] │ delete NAME │ check NAME │ swallow NAME │ give-up NAME FROM TO
  */
-import { type Cluster, type ClusteredService, FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster';
+import { type Cluster, type ClusteredService, FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster';
 
 export interface FileService extends ClusteredService {
   cluster?: Cluster;
@@ -37,7 +37,7 @@ export function createService(): FileService {
       const [verb, name = '', appendLength = '0', count = '1'] = text.split(' ');
       const check = (): void => {
         for (let position = 0; position < (files.length(name) ?? 0); ) {
-          position += FILE_BLOCK_HEADER_LENGTH + files.read(name, position).length;
+          position += FILE_BLOCK_HEADER_BYTES + files.read(name, position).length;
         }
       };
       if (verb === 'append') {
@@ -49,7 +49,7 @@ export function createService(): FileService {
             contentOf(
               each,
               (files.length(each) ?? 0) + Number(this.isFaulty),
-              Number(appendLength) - FILE_BLOCK_HEADER_LENGTH,
+              Number(appendLength) - FILE_BLOCK_HEADER_BYTES,
             ),
           );
         }

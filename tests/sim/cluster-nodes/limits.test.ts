@@ -83,7 +83,7 @@ it.each([
 
 it('members whose disks are all full at once lose nothing, and serve again when there is space', () =>
   simulate(
-    { service, seed, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve': '0' } },
+    { service, seed, allowsNodeFailures: true, properties: { 'aeron.cluster.storage.reserve.bytes': '0' } },
     async (cluster) => {
       const client = await cluster.connect();
       for (const node of cluster.nodes) {
@@ -102,7 +102,7 @@ it('members whose disks are all full at once lose nothing, and serve again when 
   ));
 
 it('with a storage reserve, full members take no messages, but keep sessions, elect and take snapshots @nightly', () => {
-  const properties = { 'aeron.cluster.storage.reserve': '4m', 'aeron.cluster.session.timeout': '3s' };
+  const properties = { 'aeron.cluster.storage.reserve.bytes': '4m', 'aeron.cluster.session.timeout': '3s' };
   return simulate({ service, seed, properties }, async (cluster) => {
     const client = await cluster.connect();
     const sessionId = client.session?.clusterSessionId;

@@ -114,7 +114,7 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
       (node) =>
         `member ${node.id} ${roleOf(node)}: address=${node.address} isReachable=true build=${SUPPORTED_LEVELS.build} newestLevel=${SUPPORTED_LEVELS.newestLevel}`,
     );
-    expect((await tool(cluster, standby, 'members'))[1].replace(/ behindLength=\d+/g, '')).toBe(lines.join('\n'));
+    expect((await tool(cluster, standby, 'members'))[1].replace(/ behindBytes=\d+/g, '')).toBe(lines.join('\n'));
 
     followers.map((node) => node.kill());
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();

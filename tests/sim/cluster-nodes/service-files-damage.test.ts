@@ -14,7 +14,7 @@ import {
 
 const damageAt = (node: FileNode, name: string, position: number) =>
   node.service.cluster?.files.damageAt(name, position);
-const damagedLength = (node: FileNode) => node.counter('CONTAINER_DAMAGED_BYTES')?.get();
+const damagedBytes = (node: FileNode) => node.counter('CONTAINER_DAMAGED_BYTES')?.get();
 
 /** Makes a backup. @returns a function that runs `repair` with it. */
 async function backUp({ cluster }: FileSite): Promise<(node: FileNode) => Promise<string>> {
@@ -54,7 +54,7 @@ it('members and a standby repair one file from each other while they run, also w
     await cluster.until(() => site.reports(/is repaired/).length === 7, 5000);
     await site.expectWhole();
     expect(site.reports(/is damaged|stays damaged/)).toHaveLength(7);
-    expect(cluster.nodes.map(damagedLength)).toEqual([0, 0, 0, 0]);
+    expect(cluster.nodes.map(damagedBytes)).toEqual([0, 0, 0, 0]);
     expect(cluster.nodes.every(({ service }, index) => service === services[index])).toBe(true);
   }));
 
@@ -78,13 +78,13 @@ it('without any copy the cluster serves and replaces a member, until a backup re
     expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${wiped.id}: it could not be reached`);
     expect(damageAt(leader, 'a', 20_000)?.problem).toContain(`member ${other.id}: its copy is damaged there`);
     await cluster.recover();
-    await cluster.until(() => damagedLength(wiped) === 10_500);
+    await cluster.until(() => damagedBytes(wiped) === 10_500);
     expect(await repair(other)).toMatch(
       /^1 repaired: .*a\.dat positions=20000-30000.*still damaged: .*new\.dat positions=0-500/s,
     );
     await site.call('give-up new 0 500');
     cluster.setCalmStep(50);
-    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 0), 15_000);
+    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 0), 15_000);
     expect(site.reports(new RegExp(`node${leader.id} .*stays damaged`))).toHaveLength(1);
     await site.append('new', 100);
     await cluster.snapshot();
@@ -97,7 +97,7 @@ it('without any copy the cluster serves and replaces a member, until a backup re
         undefined,
       ]);
     }
-    expect(await repair(wiped)).toMatch(/^0 .*repairedLength=0/);
+    expect(await repair(wiped)).toMatch(/^0 .*repairedBytes=0/);
   }));
 
 it('a member whose damage only another one has found learns of it, and gets the block after a repair of the third @nightly', () =>
@@ -109,7 +109,7 @@ it('a member whose damage only another one has found learns of it, and gets the 
       node.disk.flip(pathOf('a'), 25_000);
     }
     expect(site.holes(leader, 'a')).toBe('20000-30000');
-    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 10_000), 5000);
+    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 10_000), 5000);
     expect(await repair(site.followers[0])).toMatch(/^0 /);
     cluster.setCalmStep(50);
     await cluster.until(() => site.reports(/is repaired/).length === 3, 15_000);
@@ -124,7 +124,7 @@ it('damage that a backup reports restarts no member, until one reads it and writ
     await cluster.snapshot();
     cluster.nodes.map(({ disk }) => disk.flip(pathOf('a'), 99));
     expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(/^1 /);
-    await cluster.until(() => cluster.nodes.every((node) => damagedLength(node) === 1000), 5000);
+    await cluster.until(() => cluster.nodes.every((node) => damagedBytes(node) === 1000), 5000);
     await cluster.throughout(2000, () => expect(site.reports(/must restart/)).toEqual([]));
     expect(site.holes(followers[0], 'a')).toBe('0-1000');
     expect(damageAt(followers[0], 'a', 0)?.isRepairing).toBe(true);
@@ -162,12 +162,12 @@ it('a member alone starts and goes on without its files, and the advised repair 
     expect(hasReported(leader, 'the directory with ALL files of a service is missing')).toBe(true);
     await site.append('a', 100);
     await cluster.snapshot();
-    expect([site.holes(leader, 'a'), damagedLength(leader), leader.isReady]).toEqual(['0-70000', 210_100, true]);
+    expect([site.holes(leader, 'a'), damagedBytes(leader), leader.isReady]).toEqual(['0-70000', 210_100, true]);
     site.call('check a').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toContain('cluster-tool /data/cluster repair BACKUP_DIR');
     expect(site.reports(/force-new-cluster|must restart/)).toEqual([]);
-    expect(await repair(leader)).toMatch(/^1 .*repairedLength=210000 damagedLength=100/s);
+    expect(await repair(leader)).toMatch(/^1 .*repairedBytes=210000 damagedBytes=100/s);
     await cluster.recover();
     expect([await site.call('check a'), site.holes(leader, 'a1')]).toEqual(['70100', '70000-70100']);
   }));

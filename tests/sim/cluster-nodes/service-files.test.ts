@@ -91,7 +91,10 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
 
 it('at a low disk the leader takes those snapshots at once, and no more @nightly', () =>
   onFileSite(
-    { stepMs: 4, properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve': '8m' } },
+    {
+      stepMs: 4,
+      properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve.bytes': '8m' },
+    },
     async (site) => {
       const { cluster } = site;
       await site.append('a', 70_000);

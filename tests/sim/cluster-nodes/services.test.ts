@@ -120,7 +120,7 @@ it('what a service sends before closeSession arrives', () =>
 it('takes snapshots by log length and by time, but none of an idle log, and keeps the newest', () => {
   const lines: string[] = [];
   const properties = {
-    'aeron.cluster.snapshot.log.length': '4k',
+    'aeron.cluster.snapshot.log.bytes': '4k',
     'aeron.cluster.snapshot.interval': '3s',
     'aeron.cluster.retention.snapshots': '1',
     'aeron.cluster.retention.interval': '1s',

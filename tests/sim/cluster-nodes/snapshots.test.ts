@@ -79,7 +79,7 @@ it("a snapshot that can't be read back does not count", () =>
 
 it('with retention, a disk that fills up causes a warning, a snapshot and a purge @nightly', () => {
   const properties = {
-    'aeron.cluster.storage.reserve': '2m',
+    'aeron.cluster.storage.reserve.bytes': '2m',
     'aeron.cluster.retention.snapshots': '1',
     'aeron.cluster.retention.interval': '100ms',
   };

@@ -49,7 +49,7 @@ it('vouches for clients only, and only with the key of a member', () =>
     for (const name of ['ann', 'node0', 'zoë|owner=member:node0']) {
       const client = await gateways.connect(shop, name);
       expect(await client.whoAmI()).toBe(name);
-      await expect(client.setLimit('tableMemoryLength', '64m')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+      await expect(client.setLimit('tableMemoryBytes', '64m')).rejects.toMatchObject({ code: 'FORBIDDEN' });
     }
     for (const name of [undefined, 'member', 'hex:00']) {
       await expect(gateways.connect(shop, name)).rejects.toThrow("can't vouch for this name");
@@ -209,7 +209,7 @@ async function openRawFollower({ cluster, gateways, operator }: Stage) {
   await cluster.advance(1000);
   socket.send(encodeControlFrame({ type: 'begin', round: 1 }));
   const ask = (topic: string, reader: number): void => {
-    const input = { topic, from: 'start', maxLength: 1, only: null, reader, consumer: null, epoch: 0 };
+    const input = { topic, from: 'start', maxBytes: 1, only: null, reader, consumer: null, epoch: 0 };
     socket.send(frameOf(QUERY_FRAME, encode([QUERY, reader, 'aeron.read', input])));
   };
   return { socket, lengths, ask };
@@ -233,7 +233,7 @@ it('keeps the session of the gateway when one caller makes many shared reads cat
     expect(onLeader).not.toHaveBeenCalled();
     expect(Math.min(...lengths)).toBeGreaterThan(7000);
   };
-  return run(script, 1, { 'aeron.cluster.service.egress.queue.length': '128k' });
+  return run(script, 1, { 'aeron.cluster.service.egress.queue.bytes': '128k' });
 });
 
 it('copies a shared message for the loops of a connection only as fast as that reads @nightly', () =>

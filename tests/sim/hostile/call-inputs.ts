@@ -39,7 +39,7 @@ function records(count: number, fieldsOf: (index: number) => Partial<RecordField
 /** Within each type, the candidate that costs the members most comes last. */
 const CANDIDATES: readonly Candidate[] = [
   ...constants(0, 1, 2, 1000, 100_000, MAX_DURATION_MS, Number.MAX_SAFE_INTEGER, true, false),
-  ...constants('', '*', '__proto__', 'n'.repeat(100), 'clients', HOSTILE_HOST, 'answerMemoryLength', 'last', 'now'),
+  ...constants('', '*', '__proto__', 'n'.repeat(100), 'clients', HOSTILE_HOST, 'answerMemoryBytes', 'last', 'now'),
   ...constants({ offset: 1 }, { offset: 1, fingerprint: 1 }, { offset: 2 ** 40 }, { timeMs: 1 }, 'start'),
   ...constants({}, { maxBytes: 1024 ** 2, keepUnread: true }, { maxBytes: null, duplicateWindowMs: MAX_DURATION_MS }),
   ...constants(

@@ -28,7 +28,7 @@ const STEP_MS = 20;
 /** Limits in proportion to the short terms of a simulation. */
 export const HOSTILE_PROPERTIES = {
   'aeron.driver.peer.max.term.length': String(MAX_TERM_LENGTH),
-  'aeron.driver.peer.max.memory': String(MAX_MEMORY),
+  'aeron.driver.peer.max.memory.bytes': String(MAX_MEMORY),
   'aeron.driver.peer.max.streams': String(MAX_STREAMS),
   'aeron.cluster.max.sessions': '20',
   'aeron.cluster.peer.max.sessions': '10',

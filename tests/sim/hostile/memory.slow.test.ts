@@ -149,7 +149,7 @@ describe('a service', () => {
     const dependencies = { state, executor, replies } as never;
     const readers = new WaitingReaders(dependencies);
     const sessions = Array.from({ length: 1200 }, (_, id) => session(id));
-    const read = { topic: 't', from: 'now', maxLength: 1, consumer: null, epoch: 0 };
+    const read = { topic: 't', from: 'now', maxBytes: 1, consumer: null, epoch: 0 };
     const { heap } = await growthOf(() => {
       for (let reader = 0; reader < 60_000; reader++) {
         const input = decode(encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')] }));

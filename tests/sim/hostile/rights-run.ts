@@ -110,8 +110,8 @@ export class RightsRun implements SimulatedRun {
         stepMs: STEP_MS,
         properties: {
           ...KEY_PROPERTIES,
-          'aeron.cluster.storage.reserve': String(RESERVE_LENGTH),
-          'aeron.cluster.snapshot.log.length': '2m',
+          'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH),
+          'aeron.cluster.snapshot.log.bytes': '2m',
           'aeron.cluster.retention.snapshots': '1',
           'aeron.cluster.retention.interval': '200ms',
           'aeron.network.publication.max.messages.per.send': '16',

@@ -299,7 +299,7 @@ async function expectRemoval(cluster: SimulatedCluster, operator: Client): Promi
     () => `topics of others have gone: count=${topics.length} expected=${owned}`,
   );
   // The owner has no dead letters, and no consumer of `open`.
-  const pattern = /^.*topic="open([^"]|",consumer).*|^used\{name="deadLetterDiskLength"\} [^0].*/gm;
+  const pattern = /^.*topic="open([^"]|",consumer).*|^used\{name="deadLetterDiskBytes"\} [^0].*/gm;
   const remains = () => cluster.nodes.flatMap((node) => metricsOf(node).match(pattern) ?? []);
   const isClean = await comesTrue(cluster, () => remains().length === 0, CLOSING_MS);
   expectThat(isClean, () => `the key has left metrics: count=${remains().length} first=${remains()[0]}`);

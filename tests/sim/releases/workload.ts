@@ -43,7 +43,7 @@ const attempt = (call: Promise<unknown>) => call.catch(({ code }) => code);
 export async function useEverything(cluster: SimulatedCluster, name: string): Promise<void> {
   const client = await connect(cluster, shop);
   const { admin } = client;
-  await client.setLimit('keyMemoryLength', '16m');
+  await client.setLimit('keyMemoryBytes', '16m');
   for (const idempotencyKey of [name, name, undefined]) {
     await attempt(client.place(name, { idempotencyKey }));
   }

@@ -272,7 +272,7 @@ it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
         ),
       );
     },
-    { properties: { 'aeron.cluster.storage.reserve': String(RESERVE_LENGTH) } },
+    { properties: { 'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH) } },
   ));
 
 it('confirms the publishes of a client that closes without waiting for them', () =>

@@ -105,7 +105,7 @@ it.each(harms)('with %s, salvage keeps %i messages', (_, count, harm) =>
     harm(node);
     await expectRefusal(stage, node);
     const { text } = await salvage(stage, node);
-    expect(text).toMatch(count === COUNT ? /given up: nothing/ : /given up: lostLength=\d+/);
+    expect(text).toMatch(count === COUNT ? /given up: nothing/ : /given up: lostBytes=\d+/);
     await expectService(stage, node, count);
   }, SINGLE),
 );
@@ -114,7 +114,7 @@ it('a dry run changes nothing, and an interrupted salvage can be repeated', () =
   run(async (stage) => {
     const node = await fillAndKill(stage);
     node.disk.overwrite(...placeOf(node, 75), GARBAGE);
-    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostLength=\d+/);
+    expect((await salvage(stage, node, { isDryRun: true })).text).toMatch(/given up: lostBytes=\d+/);
     await expectRefusal(stage, node);
     await stage.cluster.advance('11s'); // a power cut can bring back the last heartbeat in the mark file
     let killAfterMs = 1;

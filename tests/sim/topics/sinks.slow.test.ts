@@ -161,13 +161,13 @@ it('a sink and a timer wait while a limit is reached, and lose nothing', () =>
     const { client, orders, receipts, reports, publish, effects } = await program(simulation);
     await Promise.all(range(1200).map((n) => client.place({ n })));
     await publish([1200, 1201]);
-    await client.setLimit('topicDiskLength', 65_536);
+    await client.setLimit('topicDiskBytes', 65_536);
     await client.later({ n: 1202 });
     void orders.sink('intake', client.place);
     await cluster.advance(1000);
-    expect(reports).toEqual([expect.stringMatching(/code=LIMIT_REACHED.*name=topicDiskLength/)]);
+    expect(reports).toEqual([expect.stringMatching(/code=LIMIT_REACHED.*name=topicDiskBytes/)]);
     expect((await receipts.info()).nextOffset).toBe(1200);
-    await client.setLimit('topicDiskLength', null);
+    await client.setLimit('topicDiskBytes', null);
     await cluster.poll(async () => (await receipts.info()).nextOffset === 1203);
     const [placed, published] = await effects();
     expect([placed, published?.sort((a, b) => a - b)]).toEqual([range(1202), range(1203)]);

@@ -88,7 +88,7 @@ describe('finished work counts', () => {
         await Promise.race([working, drained(stage, topic)]);
         expect([runCount, reports]).toEqual([1, [expect.stringContaining('wait until the cluster has disk space')]]);
       },
-      { ...ONE, properties: { 'aeron.cluster.storage.reserve': '4m' } },
+      { ...ONE, properties: { 'aeron.cluster.storage.reserve.bytes': '4m' } },
     ));
 
   it.each([
@@ -288,17 +288,17 @@ describe('a bad message harms only its key', () => {
         await publish(18_000);
         await cluster.until(() => reports.length > 0);
         expect([reports, (await infoOf(topic))?.isAtLimit]).toEqual([
-          [expect.stringContaining('heldMemoryLength')],
+          [expect.stringContaining('heldMemoryBytes')],
           true,
         ]);
         await cluster.until(
-          () => cluster.leader?.errors.some(({ message }) => message.includes('heldMemoryLength')) === true,
+          () => cluster.leader?.errors.some(({ message }) => message.includes('heldMemoryBytes')) === true,
         );
         await topic.resetConsumer('w', 'now');
         await topic.publish('healthy');
         await cluster.until(() => healthyCount === 2);
       },
-      { ...ONE, properties: { 'aeron.cluster.storage.reserve': '16m' } },
+      { ...ONE, properties: { 'aeron.cluster.storage.reserve.bytes': '16m' } },
     ));
 });
 

@@ -28,7 +28,7 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 
 describe('a command', () => {
   it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes @nightly', () => {
-    const service = defineService({ version: 1, limits: { answerMemoryLength: 1024 ** 2 } }).command(
+    const service = defineService({ version: 1, limits: { answerMemoryBytes: 1024 ** 2 } }).command(
       'echo',
       v.string(),
       (_, text) => text,
@@ -37,7 +37,7 @@ describe('a command', () => {
       const client = await connect();
       const texts = Array.from({ length: 2000 }, (_, index) => String(index).padEnd(1500));
       expect(await Promise.all(texts.map((text) => client.echo(text)))).toEqual(texts);
-      expect(cluster.leader?.errors.join()).not.toMatch(/answerMemoryLength/);
+      expect(cluster.leader?.errors.join()).not.toMatch(/answerMemoryBytes/);
     });
   });
 
@@ -156,7 +156,7 @@ describe('a command', () => {
   });
 
   it('of a forgotten client is sent again only if no earlier copy can have run', async () => {
-    await simulateService({ service: bankWith({ answerMemoryLength: 6000 }) }, async ({ cluster, connect }) => {
+    await simulateService({ service: bankWith({ answerMemoryBytes: 6000 }) }, async ({ cluster, connect }) => {
       const client = await connect();
       const other = await connect();
       await client.transfer(pay(1));
@@ -179,7 +179,7 @@ describe('a command', () => {
 
 describe('an idempotency key', () => {
   it('gives another client the first result, also from a snapshot, until it expires', async () => {
-    const service = bankWith({ keyTtlMs: 20_000, keyMemoryLength: 4096 + 150 });
+    const service = bankWith({ keyTtlMs: 20_000, keyMemoryBytes: 4096 + 150 });
     await simulateService({ service, nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       const first = await client.transfer(pay(1), { idempotencyKey: 'one' });
@@ -323,7 +323,7 @@ describe('events', () => {
   });
 
   it.each([undefined, 'new'])('begin at the oldest while each command drops one: consumer=%s @nightly', (name) =>
-    simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+    simulateService({ service: bankWith({ eventDiskBytes: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();
       await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
       let isOver = false;
@@ -342,7 +342,7 @@ describe('events', () => {
   );
 
   it('do not wait for a slow consumer, which then gets an error @nightly', async () => {
-    await simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+    await simulateService({ service: bankWith({ eventDiskBytes: 3000 }), nodes: 1 }, async ({ connect }) => {
       const client = await connect();
       await client.transfer(pay(0));
       const slow = client.events.consume('slow');

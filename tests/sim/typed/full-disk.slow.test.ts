@@ -29,12 +29,12 @@ const service = defineService({
 
 it('refuses commands without logging them, also beside an allowed one, and deletes on the last bytes', () =>
   simulateService(
-    { service, stepMs: 4, properties: { 'aeron.cluster.storage.reserve': String(RESERVE_LENGTH) } },
+    { service, stepMs: 4, properties: { 'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH) } },
     async ({ cluster, connect }) => {
       const client = await connect();
-      const fill = async (freeLength: number, text: string): Promise<void> => {
+      const fill = async (freeBytes: number, text: string): Promise<void> => {
         for (const node of cluster.nodes) {
-          node.fillDisk(freeLength);
+          node.fillDisk(freeBytes);
         }
         await cluster.until(() => cluster.nodes.some((node) => hasReported(node, text)));
       };
@@ -71,7 +71,10 @@ it('refuses commands without logging them, also beside an allowed one, and delet
 const RETAINING = {
   service,
   stepMs: 8,
-  properties: { 'aeron.cluster.storage.reserve': String(RESERVE_LENGTH), 'aeron.cluster.retention.snapshots': '2' },
+  properties: {
+    'aeron.cluster.storage.reserve.bytes': String(RESERVE_LENGTH),
+    'aeron.cluster.retention.snapshots': '2',
+  },
 };
 const probe = (node?: SimulatedNode) => node?.aeron && healthOf(node.aeron.countersReader, 0);
 const isLow = (node?: SimulatedNode): boolean => node?.counter('CLUSTER_DISK_LEVEL')?.get() === 1;
@@ -120,7 +123,7 @@ it('purges the log of the calls that go on, and frees the events when their limi
     const client = await connect();
     const node = cluster.nodes[0] as SimulatedNode;
     const keys = Array.from({ length: 200 }, (_, index) => `${index}`.padEnd(900));
-    await client.setLimit('eventDiskLength', '16m');
+    await client.setLimit('eventDiskBytes', '16m');
     await Promise.all(keys.flatMap((key) => [client.add(key), client.shout(50_000)]));
     await cluster.snapshot();
     node.fillDisk(RESERVE_LENGTH / 2);
@@ -131,7 +134,7 @@ it('purges the log of the calls that go on, and frees the events when their limi
     await Promise.all(keys.map((key, index) => others[index % others.length]?.remove(key)));
     await cluster.until(() => (node.counter('SNAPSHOT_COUNT')?.get() ?? 0) > snapshotCount, 2000);
     await expect(client.shout(1)).rejects.toMatchObject({ code: 'DISK_FULL' });
-    await client.setLimit('eventDiskLength', '1m');
+    await client.setLimit('eventDiskBytes', '1m');
     await cluster.until(() => !isLow(node), 10_000);
     await client.shout(1);
   }));

@@ -9,7 +9,7 @@ import * as v from 'valibot';
 
 const LIMIT = 100_000;
 const TEXT = 'x'.repeat(4000);
-const service = defineService({ version: 1, state: { rows: table<string>() }, limits: { tableMemoryLength: LIMIT } })
+const service = defineService({ version: 1, state: { rows: table<string>() }, limits: { tableMemoryBytes: LIMIT } })
   .timer('expire', v.string(), ({ state }, text) => void state.rows.set('expired', `${text}${text}`))
   .command('put', v.tuple([v.string(), v.string()]), ({ state }, [id, text]) => void state.rows.set(id, text))
   .command('drop', v.string(), ({ state }, id) => state.rows.delete(id))
@@ -39,7 +39,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
     const count = await fill(client.put, 'a');
     expect(count).toBe(22);
     await expect(client.plan(TEXT)).rejects.toMatchObject(full);
-    await cluster.until(() => cluster.nodes.every(({ errors }) => /near: name=tableMemoryLength/.test(errors.join())));
+    await cluster.until(() => cluster.nodes.every(({ errors }) => /near: name=tableMemoryBytes/.test(errors.join())));
     await client.put(['a0', TEXT.toUpperCase()]);
     expect([await client.has('a1'), await client.drop('a1')]).toEqual([true, true]);
     await client.cancel(timerId);
@@ -47,11 +47,11 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
 
     await client.drop('b0');
     await client.plan('short');
-    const { tableMemoryUsed } = await client.status();
+    const { tableMemoryUsedBytes } = await client.status();
     await cluster.snapshot();
     cluster.nodes.map((node) => node.losePower());
     await cluster.recover();
-    expect(await client.status()).toMatchObject({ tableMemoryUsed, memoryLimits: { tableMemoryLength: LIMIT } });
+    expect(await client.status()).toMatchObject({ tableMemoryUsedBytes, memoryLimits: { tableMemoryBytes: LIMIT } });
 
     const lines: string[] = [];
     const { host } = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode;
@@ -59,13 +59,13 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
       platform: cluster.world.platform(host.name),
       print: (line) => lines.push(line),
     });
-    expect(await tool.run('set-limit', 'tableMemoryLength', 'much')).toBe(1);
+    expect(await tool.run('set-limit', 'tableMemoryBytes', 'much')).toBe(1);
     expect(await tool.run('set-limit', 'maxWork', '1m')).toBe(1);
-    expect(await tool.run('set-limit', 'tableMemoryLength', '200k')).toBe(0);
+    expect(await tool.run('set-limit', 'tableMemoryBytes', '200k')).toBe(0);
     expect(lines).toEqual([
       expect.stringContaining('expected a size'),
       expect.stringContaining('name=maxWork'),
-      expect.stringContaining('tableMemoryLength=204800'),
+      expect.stringContaining('tableMemoryBytes=204800'),
       expect.stringContaining('--max-old-space-size=345'),
     ]);
     await cluster.snapshot();
@@ -74,7 +74,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
     expect(await fill(client.put, 'c')).toBeGreaterThan(count);
 
     // Above a limit that was lowered, a command may still shrink the tables.
-    expect((await client.setLimit('tableMemoryLength', null)).memoryLimits.tableMemoryLength).toBe(LIMIT);
+    expect((await client.setLimit('tableMemoryBytes', null)).memoryLimits.tableMemoryBytes).toBe(LIMIT);
     await client.put(['c0', 'shorter']);
     await expect(client.put(['c0', 'much longer'])).rejects.toMatchObject(full);
   }));
@@ -83,17 +83,17 @@ it('the default fits the heap, and each member says if its heap is too small for
   simulateService({ ...options, service: defineService({ version: 1 }) }, async ({ cluster, connect }) => {
     const client = await connect();
     expect((await client.status()).memoryLimits).toMatchObject({
-      tableMemoryLength: 2 ** 30,
-      keyMemoryLength: 2 ** 28,
+      tableMemoryBytes: 2 ** 30,
+      keyMemoryBytes: 2 ** 28,
     });
     const hasWarned = ({ errors }: SimulatedNode) =>
       /can run out of heap.*--max-old-space-size=\d+/.test(errors.join());
     await cluster.throughout(1000, () => expect(cluster.nodes.some(hasWarned)).toBe(false));
-    await client.setLimit('tableMemoryLength', '4g');
+    await client.setLimit('tableMemoryBytes', '4g');
     await cluster.until(() => cluster.nodes.every(hasWarned));
   }));
 
 it('only an administrator changes a limit', () =>
   simulateService({ ...options, nodes: 1, service: service.allow('admin', () => false) }, async ({ connect }) => {
-    await expect((await connect()).setLimit('tableMemoryLength', '1g')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+    await expect((await connect()).setLimit('tableMemoryBytes', '1g')).rejects.toMatchObject({ code: 'FORBIDDEN' });
   }));

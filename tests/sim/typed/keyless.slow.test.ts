@@ -24,7 +24,7 @@ it('a client without a key is no administrator, also in a replay, and cannot cha
     const { memoryLimits } = await client.status();
     expect(await client.one()).toBe(1);
     await expect(client.cluster.addMember('node1:9100', { standby: true })).rejects.toThrow('not authorised');
-    await expect(client.setLimit('tableMemoryLength', '64k')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+    await expect(client.setLimit('tableMemoryBytes', '64k')).rejects.toMatchObject({ code: 'FORBIDDEN' });
     await client.close();
     cluster.leader?.kill();
     await cluster.recover();

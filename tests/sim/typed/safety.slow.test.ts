@@ -102,11 +102,11 @@ it('random numbers of different entries have no values in common', () => {
 });
 
 describe('events for a consumer that is away', () => {
-  const serviceWith = (whenEventsFull: 'drop' | 'refuse', eventDiskLength: number) =>
+  const serviceWith = (whenEventsFull: 'drop' | 'refuse', eventDiskBytes: number) =>
     defineService({
       version: 1,
       events: { even: v.number(), odd: v.number() },
-      limits: { eventDiskLength, whenEventsFull },
+      limits: { eventDiskBytes, whenEventsFull },
     })
       .command('count', v.number(), ({ emit }, from) => {
         for (let n = from; n < from + 100; n++) {
@@ -161,7 +161,7 @@ describe('events for a consumer that is away', () => {
         await cluster.advance(300);
       }
       expect(cluster.leader?.errors.join()).toMatch(
-        /limit of the service is near: name=eventDiskLength.*consumer=journal/,
+        /limit of the service is near: name=eventDiskBytes.*consumer=journal/,
       );
       expect(await client.events.info()).toMatchObject({ firstOffset: 0, nextOffset: count });
       expect(await client.events.dropConsumer('journal')).toBe(true);

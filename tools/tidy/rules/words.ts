@@ -28,6 +28,10 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
   [/\bpacers?\b/, 'coalescer, or throttle'],
   [/\b(removal note|note removal)\b/, 'removal marker'],
   [/(?<!time )\bstamp(s|ed|ing)?\b/, 'format header, or timestamp'],
+  [
+    /\b((table|key|answer|held) memory|(event|topic|letter) disk|storage reserve|snapshot[. ]log|behind)[. ]length\b/,
+    'bytes. Only names from Aeron end in Length',
+  ],
   [/\bdoors?\b/, 'entry point'],
   [/\b(wiring|surroundings)\b/, 'dependencies'],
   [/\bfacts\b/, 'info, or details'],

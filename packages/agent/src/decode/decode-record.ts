@@ -56,7 +56,7 @@ export function decodeRecord(
   const isTruncated = input.bool();
   input.expectEnd();
   const context = catalogue.contextOf(typeCodeOf(typeId));
-  return { typeId, context, name, timeNs, fields, isTruncated, recordLength: length };
+  return { typeId, context, name, timeNs, fields, isTruncated, recordBytes: length };
 }
 
 /** Reads a record from start to end, and never beyond it. */

@@ -31,7 +31,7 @@ export interface LogEvent {
   /** Whether part of the event did not fit into the record. */
   readonly isTruncated: boolean;
   /** Length in bytes of its record in the ring buffer. */
-  readonly recordLength: number;
+  readonly recordBytes: number;
 }
 
 /** Value of a field, or undefined when the event has no such field. */

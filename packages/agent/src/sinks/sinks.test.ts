@@ -12,7 +12,7 @@ const event = (name: string): LogEvent => ({
   timeNs: 0,
   fields: [],
   isTruncated: false,
-  recordLength: 0,
+  recordBytes: 0,
 });
 
 function newFiles() {

@@ -55,7 +55,7 @@ export class ClassicText implements LineFormat {
   line(event: LogEvent): string {
     const row = this.#catalogue.find(event.typeId)?.row;
     const [captured, original] =
-      row === undefined ? [event.recordLength, event.recordLength] : classicLengths(event, row);
+      row === undefined ? [event.recordBytes, event.recordBytes] : classicLengths(event, row);
     const text = row === undefined ? namesAndValues(event) : this.#fromTemplate(event, row);
     return `${timestamp(event.timeNs)} ${event.context}: ${event.name} [${captured}/${original}]: ${text}`;
   }
@@ -139,7 +139,7 @@ function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, nu
       length += lengthOf(part.kind, fieldOf(event, part.field));
     }
   }
-  return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.recordLength : 0)];
+  return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.recordBytes : 0)];
 }
 
 function lengthOf(kind: FieldKind, value: LogValue | undefined): number {

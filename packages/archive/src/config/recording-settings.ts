@@ -68,8 +68,8 @@ export const recordingSettings = settingsTable(
       default: '60s',
       doc: 'How often recorded data is forced to disk in the background. It is durable then, whatever fileSyncLevel says. 0: never.',
     }),
-    fileSyncLength: size({
-      property: 'aeron.archive.file.sync.length',
+    fileSyncBytes: size({
+      property: 'aeron.archive.file.sync.bytes',
       min: '64k',
       doc: 'Recorded bytes of one recording that are forced to disk in the background without waiting for fileSyncInterval. Unset: any number waits.',
     }),

@@ -32,7 +32,7 @@ const sector = new Uint8Array(SECTOR_LENGTH);
 
 export interface SyncDependencies {
   readonly store: SegmentStore;
-  readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncLength'>;
+  readonly config: Pick<ArchiveConfig, 'fileSyncIntervalNs' | 'fileSyncBytes'>;
 }
 
 /** The segment that is being written. */
@@ -206,9 +206,9 @@ export class RecordingSync {
   #isDue(nowNs: number): boolean {
     const position = Math.max(this.#syncedPosition, this.#target);
     const length = this.writtenPosition - position;
-    const { fileSyncLength = Number.MAX_VALUE } = this.#dependencies.config;
+    const { fileSyncBytes = Number.MAX_VALUE } = this.#dependencies.config;
     const isAwaited = this.#syncLevel > 0 && this.fragmentsPosition > position;
-    if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncLength)) {
+    if (length > 0 && (isAwaited || nowNs >= this.#nextStartNs || length >= fileSyncBytes)) {
       this.#target = this.writtenPosition;
       this.#scheduleNext(nowNs);
     } else if (length > 0 && this.#syncLevel > 0) {

@@ -71,7 +71,7 @@ export class StorageStage {
       fileSyncLevel: 0,
       connectTimeoutNs: CONNECT_TIMEOUT_NS,
       fileSyncIntervalNs: 0,
-      fileSyncLength: undefined,
+      fileSyncBytes: undefined,
       lowStorageSpaceThreshold: 0,
       replayStallTimeoutNs: undefined,
       recordChecksum: undefined,

@@ -37,8 +37,8 @@ export const directorySettings = settingsTable(
       property: 'aeron.cluster.services.dir',
       doc: 'The cluster directory of the services, which has their mark files and their replicated files. Unset: the cluster directory.',
     }),
-    storageReserveLength: size({
-      property: 'aeron.cluster.storage.reserve',
+    storageReserveBytes: size({
+      property: 'aeron.cluster.storage.reserve.bytes',
       isBasic: true,
       default: '0',
       doc:

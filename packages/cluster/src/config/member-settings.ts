@@ -84,8 +84,8 @@ export const operatingSettings = settingsTable(
       default: true,
       doc: 'Whether a leader that `aeron-cluster node` runs transfers leadership before it ends on SIGTERM or SIGINT.',
     }),
-    snapshotLogLength: size({
-      property: 'aeron.cluster.snapshot.log.length',
+    snapshotLogBytes: size({
+      property: 'aeron.cluster.snapshot.log.bytes',
       isBasic: true,
       default: '0',
       doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never. `serve` has 128m, and so has `aeron-cluster node` if it runs all services and they take snapshots.',

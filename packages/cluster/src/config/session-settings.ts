@@ -29,8 +29,8 @@ export const sessionSettings = settingsTable(
       min: 1,
       doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but at most 90; all for 127.0.0.1 and ::1.',
     }),
-    peerMaxAssemblyLength: size({
-      property: 'aeron.cluster.peer.max.assembly.length',
+    peerMaxAssemblyBytes: size({
+      property: 'aeron.cluster.peer.max.assembly.bytes',
       default: '32m',
       doc: 'Memory for the long messages of these clients while they arrive. Beyond it they are assembled one after the other.',
     }),

@@ -9,8 +9,8 @@ it.each([
   [1625, DISK_LOW, DISK_OK],
   [99, DISK_LOW, DISK_EXHAUSTED],
   [102, DISK_EXHAUSTED, DISK_LOW],
-] as const)('with %i of 1600 bytes, the level %i becomes %i', (usableLength, previous, expected) => {
-  expect(diskLevelOf(usableLength, 1600, previous)).toBe(expected);
+] as const)('with %i of 1600 bytes, the level %i becomes %i', (usableBytes, previous, expected) => {
+  expect(diskLevelOf(usableBytes, 1600, previous)).toBe(expected);
 });
 
 it.each([

@@ -25,13 +25,13 @@ export interface MemberDisk {
   readonly level: DiskLevel;
 }
 
-export function diskLevelOf(usableLength: number, reserveLength: number, previous: DiskLevel): DiskLevel {
+export function diskLevelOf(usableBytes: number, reserveBytes: number, previous: DiskLevel): DiskLevel {
   const isBelow = (level: DiskLevel, length: number): boolean =>
-    usableLength < length * (previous >= level ? RECOVERY_FACTOR : 1);
-  if (isBelow(DISK_EXHAUSTED, EXHAUSTED_FRACTION * reserveLength)) {
+    usableBytes < length * (previous >= level ? RECOVERY_FACTOR : 1);
+  if (isBelow(DISK_EXHAUSTED, EXHAUSTED_FRACTION * reserveBytes)) {
     return DISK_EXHAUSTED;
   }
-  return isBelow(DISK_LOW, reserveLength) ? DISK_LOW : DISK_OK;
+  return isBelow(DISK_LOW, reserveBytes) ? DISK_LOW : DISK_OK;
 }
 
 /**

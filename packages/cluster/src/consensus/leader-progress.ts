@@ -114,7 +114,7 @@ export function problemOf(member: Member): string | undefined {
     return role.refusal.reason;
   }
   if (member.diskLevel !== DISK_OK && electionState !== 'CLOSED') {
-    return `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve)`;
+    return `member ${member.memberId} waits for an election, which its low disk may hold up (aeron.cluster.storage.reserve.bytes)`;
   }
   if (electionState === 'CANVASS') {
     return missingVotersText(member);

@@ -3,7 +3,7 @@
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
 import { type ByteRange, partsOutside } from './byte-ranges.ts';
-import { differ, FILE_BLOCK_HEADER_LENGTH, type FileBlockHeader, FileWindow } from './file-blocks.ts';
+import { differ, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } from './file-blocks.ts';
 
 /** The most that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
@@ -77,7 +77,7 @@ export class FileBlockReader {
     if (this.#wasSearched(position)) {
       return undefined;
     }
-    yield* this.#load(position, position + FILE_BLOCK_HEADER_LENGTH);
+    yield* this.#load(position, position + FILE_BLOCK_HEADER_BYTES);
     yield* this.#load(position, this.#window.headerAt(position, this.#limit)?.end ?? position);
     return runIn(this.#window, position, this.#limit);
   }
@@ -95,10 +95,10 @@ export class FileBlockReader {
     }
     yield* this.#load(position, position + READ_LENGTH);
     let end = this.#window.endOfDamaged(position, this.#limit);
-    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_LENGTH <= this.#copyEnd; ) {
-      yield* this.#load(from, from + FILE_BLOCK_HEADER_LENGTH);
+    for (let from = position + 1; end === undefined && from + FILE_BLOCK_HEADER_BYTES <= this.#copyEnd; ) {
+      yield* this.#load(from, from + FILE_BLOCK_HEADER_BYTES);
       end = this.#window.findHeader(from, this.#limit);
-      from = this.#window.to - FILE_BLOCK_HEADER_LENGTH + 1;
+      from = this.#window.to - FILE_BLOCK_HEADER_BYTES + 1;
     }
     this.#searched = { from: position, to: end ?? this.#limit };
     return this.#searched.to;

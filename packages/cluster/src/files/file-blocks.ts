@@ -11,7 +11,7 @@ import { continueCrc32 } from '@aeron/archive/internal';
 import { mix, mixText } from '@aeron/core/internal';
 
 /** The bytes that each block takes in a file of a service, besides those that were appended. */
-export const FILE_BLOCK_HEADER_LENGTH = 16;
+export const FILE_BLOCK_HEADER_BYTES = 16;
 export const MAX_FILE_BLOCK_LENGTH = 1024 ** 3;
 const PREVIOUS_OFFSET = 4;
 const CHECKSUM_OFFSET = 8;
@@ -63,7 +63,7 @@ export function writeHeader(
 ): number {
   const seed = seedOf(nameHash, after.length, after.checksum);
   let checksum = seed;
-  let length = FILE_BLOCK_HEADER_LENGTH;
+  let length = FILE_BLOCK_HEADER_BYTES;
   for (const part of parts) {
     checksum = continueCrc32(checksum, part);
     length += part.length;
@@ -97,8 +97,8 @@ export class FileWindow {
 
   /** @returns undefined unless an intact header is here, whose block ends within the limit. */
   headerAt(position: number, limit: number): FileBlockHeader | undefined {
-    const length = position + FILE_BLOCK_HEADER_LENGTH > this.to ? 0 : this.#word(position);
-    if (length < FILE_BLOCK_HEADER_LENGTH || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
+    const length = position + FILE_BLOCK_HEADER_BYTES > this.to ? 0 : this.#word(position);
+    if (length < FILE_BLOCK_HEADER_BYTES || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
       return undefined;
     }
     const previousChecksum = this.#word(position + PREVIOUS_OFFSET);
@@ -115,14 +115,14 @@ export class FileWindow {
     if (header === undefined) {
       return undefined;
     }
-    const bytes = this.bytesOf(position + FILE_BLOCK_HEADER_LENGTH, header.end);
+    const bytes = this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, header.end);
     const seed = seedOf(this.#nameHash, position, header.previousChecksum);
     return continueCrc32(seed, bytes) === header.checksum ? header : undefined;
   }
 
   /** The position of the first intact header from here on. */
   findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
-    const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_LENGTH;
+    const last = Math.min(this.to, limit) - FILE_BLOCK_HEADER_BYTES;
     for (let position = from; position <= last; position++) {
       const mayFit = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
       if (mayFit && this.headerAt(position, limit) !== undefined) {
@@ -138,7 +138,7 @@ export class FileWindow {
    */
   endOfDamaged(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
-    if (header !== undefined || position + FILE_BLOCK_HEADER_LENGTH > this.to) {
+    if (header !== undefined || position + FILE_BLOCK_HEADER_BYTES > this.to) {
       return header?.end;
     }
     const checksum = this.#word(position + CHECKSUM_OFFSET);
@@ -147,7 +147,7 @@ export class FileWindow {
       return limit;
     }
     const end = position + this.#word(position);
-    const named = checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_LENGTH, limit, checksum);
+    const named = checksum === 0 ? undefined : this.findHeader(position + FILE_BLOCK_HEADER_BYTES, limit, checksum);
     return named ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
   }
 
@@ -171,7 +171,7 @@ export class FileWindow {
         if (checksum !== undefined && header.previousChecksum !== checksum) {
           endWithDamage(blocks, runStart, position);
         }
-        blocks.push({ position, end, bytes: this.bytesOf(position + FILE_BLOCK_HEADER_LENGTH, end) });
+        blocks.push({ position, end, bytes: this.bytesOf(position + FILE_BLOCK_HEADER_BYTES, end) });
       }
       checksum = header?.checksum;
       position = end;

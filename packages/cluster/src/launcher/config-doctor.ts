@@ -306,7 +306,7 @@ function found(level: Finding['level'], text: string): Finding {
 const MIB = 2 ** 20;
 const TERMS_PER_STREAM = 3;
 
-function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, freeLength: number): Finding {
+function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, freeBytes: number): Finding {
   const stream = (channel: string): number => streamLength(channel, driver);
   const peerCount = config.members.length - 1;
   const partCount = config.serviceCount + 1;
@@ -318,14 +318,14 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   // After an election the old log lingers, the member replays its own, and the leader replays to each follower.
   // Snapshots are read back.
   const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
-  const lengths = { free: freeLength, needed, peak, perClient: 2 * stream(config.ingressChannel) };
+  const lengths = { free: freeBytes, needed, peak, perClient: 2 * stream(config.ingressChannel) };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  if (freeLength >= peak) {
+  if (freeBytes >= peak) {
     return { level: 'ok', check: 'shared memory', text: details };
   }
   const advice = 'Raise shm_size, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.';
-  return freeLength < needed
+  return freeBytes < needed
     ? { level: 'error', check: 'shared memory', text: `too little to run: ${details}. ${advice}` }
     : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${details}. ${advice}` };
 }

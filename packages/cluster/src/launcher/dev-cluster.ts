@@ -27,7 +27,7 @@ export interface DevClusterOptions {
 /** Small enough for three nodes on a laptop. Messages and answers can have 512 KiB. */
 const DEFAULTS = {
   'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
-  'aeron.cluster.snapshot.log.length': '128m',
+  'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.retention.snapshots': '2',
   'aeron.term.buffer.length': '4m',
   'aeron.term.buffer.sparse.file': 'true',

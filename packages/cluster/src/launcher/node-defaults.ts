@@ -16,7 +16,7 @@ const RESERVED_SEGMENTS = 4;
 
 /** They keep the disk bounded. A node has them if it knows that all its services take snapshots. */
 export const SNAPSHOT_DEFAULTS = {
-  'aeron.cluster.snapshot.log.length': '128m',
+  'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.snapshot.interval': '3600s',
   'aeron.cluster.retention.snapshots': '2',
 } as const;
@@ -40,7 +40,7 @@ function withStorageReserve(sources: NodeSources): NodeSources {
   );
   return withDefaults(sources, {
     'aeron.cluster.storage.dir': archiveDirectoryName,
-    'aeron.cluster.storage.reserve': String(lowStorageSpaceThreshold + RESERVED_SEGMENTS * segmentFileLength),
+    'aeron.cluster.storage.reserve.bytes': String(lowStorageSpaceThreshold + RESERVED_SEGMENTS * segmentFileLength),
   });
 }
 

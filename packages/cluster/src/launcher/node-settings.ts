@@ -19,7 +19,7 @@ export function nodeSettings(
   const defaults: NodeSources['properties'] = {
     ...SNAPSHOT_DEFAULTS,
     ...PROTECTION_DEFAULTS,
-    'aeron.cluster.storage.reserve': '(the archive’s threshold and four segments)',
+    'aeron.cluster.storage.reserve.bytes': '(the archive’s threshold and four segments)',
     ...ownDefaults,
   };
   const adjusted = (rows: SettingRows): SettingRows =>

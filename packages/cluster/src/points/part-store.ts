@@ -41,7 +41,7 @@ export class DamagedPartError extends AeronError {}
 
 export class PartStore {
   /** The bytes of the parts that were not there before. */
-  addedLength = 0;
+  addedBytes = 0;
   /** Whether a part counts as intact if it has its length, and no mark. */
   isQuick = false;
   onDamage: (problem: string) => void = () => undefined;
@@ -73,7 +73,7 @@ export class PartStore {
           file.write(0, bytes, 0, bytes.length);
           this.#pending.set(part.name, file.startSync());
         });
-        this.addedLength += bytes.length;
+        this.addedBytes += bytes.length;
       }
     });
     return part;

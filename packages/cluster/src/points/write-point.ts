@@ -37,7 +37,7 @@ export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiv
   ] as const;
   for (const [path, length] of needs) {
     if (files.usableSpace(path) < length) {
-      const details = `path=${path} neededLength=${length} usableLength=${files.usableSpace(path)}`;
+      const details = `path=${path} neededBytes=${length} usableBytes=${files.usableSpace(path)}`;
       throw new AeronError(
         'STORAGE_SPACE',
         `the point does not fit, and nothing was written: ${details}. Make room, or use a larger disk`,
@@ -47,7 +47,7 @@ export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiv
 }
 
 /** The bytes that a restore writes. */
-export function restoredLength(point: RestorePoint): number {
+export function restoredBytesOf(point: RestorePoint): number {
   return recordingsLength(point) + lengthOf(point.files);
 }
 
@@ -68,7 +68,7 @@ export function* writePoint(
     const info = { ...stream, ...times, startPosition, stopPosition, sourceIdentity: 'aeron:ipc' };
     return { info, frames: framesOf(store, recording) };
   });
-  progress.begin('restoring', restoredLength(point));
+  progress.begin('restoring', restoredBytesOf(point));
   for (const step of importRecordings(target.files, target.archiveDirectory, recordings)) {
     yield step === 'WRITE_SEGMENT' ? DISK_STEP : step;
   }

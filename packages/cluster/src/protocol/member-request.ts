@@ -47,7 +47,7 @@ export interface MemberState {
   /** The time since the leader last heard it; -1 if it has not since it leads. */
   readonly silentMs: number;
   /** The bytes of the committed log that it lacked when it was last heard; -1 if the leader does not know. */
-  readonly behindLength: number;
+  readonly behindBytes: number;
   /** The release that it last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not know. */
   readonly build: string;
   /** The highest feature level that this build can run; 0 if the leader does not know. */

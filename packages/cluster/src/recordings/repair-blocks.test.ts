@@ -4,7 +4,7 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import fc from 'fast-check';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import {
-  FILE_BLOCK_HEADER_LENGTH,
+  FILE_BLOCK_HEADER_BYTES,
   type FilePrefix,
   FileWindow,
   hashOfName,
@@ -31,9 +31,9 @@ function build(payloads: readonly (string | Buffer)[], name = 'a', after = NO_PR
   let prefix = after;
   const ranges: ByteRange[] = [];
   const parts = payloads.flatMap((payload) => {
-    const [header, bytes] = [new Uint8Array(FILE_BLOCK_HEADER_LENGTH), Buffer.from(payload)];
+    const [header, bytes] = [new Uint8Array(FILE_BLOCK_HEADER_BYTES), Buffer.from(payload)];
     const checksum = writeHeader(new DataView(header.buffer), hashOfName(name), prefix, [bytes]);
-    const length = prefix.length + FILE_BLOCK_HEADER_LENGTH + bytes.length;
+    const length = prefix.length + FILE_BLOCK_HEADER_BYTES + bytes.length;
     ranges.push({ from: prefix.length, to: length });
     prefix = { length, checksum };
     return [header, bytes];

@@ -160,8 +160,8 @@ async function assemble(
   const skipPositions = config.skipPositions.map(Number);
   const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
   const callbacks = new ServiceCallbacks({ tap, failures, progress, state, holdAnswers });
-  const maxTotalLength = Math.max(aeron.platform.host.heapLength / 8, 2 * config.egressQueueLength);
-  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueLength, maxTotalLength, onError };
+  const maxTotalLength = Math.max(aeron.platform.host.heapBytes / 8, 2 * config.egressQueueBytes);
+  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueBytes, maxTotalLength, onError };
   const sessions = new ClientSessions(link, egress);
   const readers = new StandbyReaders({
     service,
@@ -180,7 +180,7 @@ async function assemble(
   const fileRepair = new OnlineFileRepair({
     ...forFiles,
     config,
-    damagedLength: counters.damagedLength,
+    damagedBytes: counters.damagedBytes,
     notice: plan.notice,
     openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
   });

@@ -115,8 +115,8 @@ const work = settingsTable(
       default: true,
       doc: 'Whether the service sends to clients. False saves the publications to them.',
     }),
-    egressQueueLength: size({
-      property: 'aeron.cluster.service.egress.queue.length',
+    egressQueueBytes: size({
+      property: 'aeron.cluster.service.egress.queue.bytes',
       default: '16m',
       min: '1k',
       doc: 'Memory for the messages that wait for a client that reads slowly; each takes 320 bytes besides its own. With more, its session is closed. All sessions of one caller together get four times as much, and all callers together an eighth of the heap, or twice this value if that is more.',

@@ -4,7 +4,7 @@
 import { readAroundBadSectors, writeOverBadSectors } from '@aeron/archive/internal';
 import { AeronError, type Files, isRemoved, type OpenFile, toError } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
-import { FILE_BLOCK_HEADER_LENGTH, hashOfName, writeHeader } from '../files/file-blocks.ts';
+import { FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '../files/file-blocks.ts';
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
 /** This much of one file is worth a system call. */
@@ -14,7 +14,7 @@ const SMALLEST_BUFFER_LENGTH = 1024;
 const BUFFERS_LENGTH = 16 * 1024 * 1024;
 const MAX_OPEN_COUNT = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-const header = new Uint8Array(FILE_BLOCK_HEADER_LENGTH);
+const header = new Uint8Array(FILE_BLOCK_HEADER_BYTES);
 const headerView = new DataView(header.buffer);
 
 export class StoredFile implements ListedFile {
@@ -108,7 +108,7 @@ export class FileStore {
       this.#grow(file, file.bufferedLength + length);
     }
     file.buffer.set(header, file.bufferedLength);
-    file.bufferedLength += FILE_BLOCK_HEADER_LENGTH;
+    file.bufferedLength += FILE_BLOCK_HEADER_BYTES;
     for (const part of parts) {
       file.buffer.set(part, file.bufferedLength);
       file.bufferedLength += part.length;
@@ -137,17 +137,17 @@ export class FileStore {
   read(name: string, position: number, length: number): Uint8Array {
     const file = this.live.get(name) as StoredFile;
     const bytes = new Uint8Array(length);
-    const diskLength = Math.max(0, Math.min(length, file.writtenLength - position));
+    const diskBytes = Math.max(0, Math.min(length, file.writtenLength - position));
     try {
-      if (diskLength > 0) {
-        readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskLength));
+      if (diskBytes > 0) {
+        readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
       // The zeros count as damage. Its repair reads the file again, and reports the error.
     }
-    if (diskLength < length) {
-      const start = position + diskLength - file.writtenLength;
-      bytes.set(file.buffer.subarray(start, start + length - diskLength), diskLength);
+    if (diskBytes < length) {
+      const start = position + diskBytes - file.writtenLength;
+      bytes.set(file.buffer.subarray(start, start + length - diskBytes), diskBytes);
     }
     return bytes;
   }
@@ -282,8 +282,8 @@ export class FileStore {
     return true;
   }
 
-  #grow(file: StoredFile, neededLength: number): void {
-    const buffer = new Uint8Array(Math.max(neededLength, 2 * file.buffer.length, SMALLEST_BUFFER_LENGTH));
+  #grow(file: StoredFile, neededBytes: number): void {
+    const buffer = new Uint8Array(Math.max(neededBytes, 2 * file.buffer.length, SMALLEST_BUFFER_LENGTH));
     buffer.set(file.buffer.subarray(0, file.bufferedLength));
     this.#buffersLength += buffer.length - file.buffer.length;
     file.buffer = buffer;

@@ -54,7 +54,7 @@ interface OnlineFileRepairDependencies {
   readonly link: ModuleLink;
   readonly state: LogState;
   readonly tap: ServiceTap;
-  readonly damagedLength: { set(value: number): void };
+  readonly damagedBytes: { set(value: number): void };
   readonly openSource: (archive: MemberArchive) => FileSource;
   readonly notice: (text: string) => void;
   readonly onError: ErrorHandler;
@@ -394,7 +394,7 @@ export class OnlineFileRepair implements DamageListener {
 
   #count(): void {
     const ranges = [...this.#unverifiedFiles.values()].flatMap(({ damaged }) => damaged);
-    this.#dependencies.damagedLength.set(lengthOfRanges(ranges));
+    this.#dependencies.damagedBytes.set(lengthOfRanges(ranges));
   }
 
   /** @returns whether the disk has taken the mark. */

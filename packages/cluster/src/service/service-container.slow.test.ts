@@ -71,7 +71,7 @@ describe('a service container', () => {
         callingThread: 'invoked',
         platform: stage.platform(),
         environment: {},
-        egressQueueLength: 2000,
+        egressQueueBytes: 2000,
         notice: () => undefined,
         errorHandler: (error) => {
           errors.push(error.message);

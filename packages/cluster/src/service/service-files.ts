@@ -3,7 +3,7 @@
 import { AeronError } from '@aeron/core/internal';
 import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader } from '../files/file-block-reader.ts';
-import { FILE_BLOCK_HEADER_LENGTH, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
+import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LENGTH } from '../files/file-blocks.ts';
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
@@ -43,7 +43,7 @@ export interface ServiceFilesDependencies {
  * names them and does not copy them. Repairs, standbys and backups carry them.
  *
  * A file is a sequence of blocks, one for each append. Each has a checksum, and a damaged one is repaired from any
- * other member. A block takes `FILE_BLOCK_HEADER_LENGTH` bytes more than were appended, and positions count those too.
+ * other member. A block takes `FILE_BLOCK_HEADER_BYTES` bytes more than were appended, and positions count those too.
  *
  * A name has 1 to 100 characters: ASCII letters, digits, `_`, `.` and `-`.
  */
@@ -68,7 +68,7 @@ export class ServiceFiles {
     if (store.fileOf(name) === undefined) {
       checkName(name);
     }
-    let length = FILE_BLOCK_HEADER_LENGTH;
+    let length = FILE_BLOCK_HEADER_BYTES;
     for (const bytes of parts) {
       if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
         const found = Object.prototype.toString.call(bytes);
@@ -111,7 +111,7 @@ export class ServiceFiles {
    */
   read(name: string, position: number): Uint8Array {
     const { damage } = this.#dependencies;
-    const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_LENGTH);
+    const file = this.#fileWith(name, position, position + FILE_BLOCK_HEADER_BYTES);
     if (rangeAt(file.givenUp, position) !== undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
@@ -119,7 +119,7 @@ export class ServiceFiles {
       );
     }
     const { end } =
-      this.#window(name, position, position + FILE_BLOCK_HEADER_LENGTH).headerAt(position, file.length) ?? {};
+      this.#window(name, position, position + FILE_BLOCK_HEADER_BYTES).headerAt(position, file.length) ?? {};
     if (rangeAt(damage.foreignRanges(name), position) !== undefined) {
       return damage.onNeeded(name, position);
     }

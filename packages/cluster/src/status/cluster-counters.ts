@@ -242,7 +242,7 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Log that the leader has announced, and that this member has not recorded yet.',
   },
-  CATCHUP_LENGTH: {
+  CATCHUP_BYTES: {
     typeId: 10_202,
     label: 'Cluster catch-up bytes',
     kind: 'count',

@@ -31,7 +31,7 @@ export interface ModuleCounters {
   readonly openSessions: Counter;
   readonly relayedSessions: Counter;
   readonly catchupDistance: Counter;
-  readonly catchupLength: Counter;
+  readonly catchupBytes: Counter;
   readonly skippedServiceMessages: Counter;
   readonly wrongClocks: Counter;
   readonly pauses: Counter;
@@ -71,7 +71,7 @@ const NAMES = {
   openSessions: 'OPEN_SESSIONS',
   relayedSessions: 'RELAYED_SESSIONS',
   catchupDistance: 'CATCHUP_DISTANCE',
-  catchupLength: 'CATCHUP_LENGTH',
+  catchupBytes: 'CATCHUP_BYTES',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
   wrongClocks: 'WRONG_CLOCKS',
   pauses: 'PAUSES',
@@ -133,7 +133,7 @@ export interface ContainerCounters {
   readonly problems: Counter;
   readonly entry: Counter;
   readonly steps: Counter;
-  readonly damagedLength: Counter;
+  readonly damagedBytes: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
   readonly pauses: Pauses;
@@ -159,7 +159,7 @@ export async function addContainerCounters(
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter, damagedLength] =
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter, damagedBytes] =
     await Promise.all([
       add('CONTAINER_ERRORS'),
       add('PROBLEMS'),
@@ -178,7 +178,7 @@ export async function addContainerCounters(
     problems,
     entry,
     steps,
-    damagedLength,
+    damagedBytes,
     pauses,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),

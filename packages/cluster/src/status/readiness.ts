@@ -71,5 +71,5 @@ export function readDiskWarning(counters: CountersReader, clusterId: number): st
   const counter = findClusterCounter(counters, 'CLUSTER_DISK_LEVEL', clusterId);
   const ids = counter && counters.getCounterLabel(counter.counterId).split(LOW_MEMBERS_MARK)[1];
   const effect = counter?.get() ? ', so the cluster refuses all that needs space' : '';
-  return ids && `members have less free disk space than aeron.cluster.storage.reserve${effect}: memberIds=${ids}`;
+  return ids && `members have less free disk space than aeron.cluster.storage.reserve.bytes${effect}: memberIds=${ids}`;
 }

@@ -74,7 +74,7 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
 
 /** A member as the command `members` shows it. A field is null if the member that was asked can't tell it. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
-  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindLength' | 'build' | 'newestLevel']:
+  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindBytes' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
     | null;
 };
@@ -137,7 +137,7 @@ function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, pass
     const silentMs =
       id === memberId ? 0 : Math.round((Number(currentTimeNs) - Number(member.timeOfLastAppendNs)) / NS_PER_MS);
     const isHeard = id === memberId || member.logPosition >= 0;
-    const progress = { silentMs, behindLength: Math.max(0, ownPosition - member.logPosition) };
+    const progress = { silentMs, behindBytes: Math.max(0, ownPosition - member.logPosition) };
     return {
       id,
       address: addressOf(memberWith({ id, endpoints })),
@@ -155,7 +155,7 @@ function rowOf(member: KnownMember): MemberRow {
   const { id, address, role = null, isLeader = false, isReachable = null, isInStep = null } = member;
   const known = (amount = -1): number | null => (amount < 0 ? null : amount);
   const code = { build: member.build || null, newestLevel: member.newestLevel || null };
-  const amounts = { silentMs: known(member.silentMs), behindLength: known(member.behindLength) };
+  const amounts = { silentMs: known(member.silentMs), behindBytes: known(member.behindBytes) };
   return { id, address, role, isLeader, isReachable, isInStep, ...amounts, ...code };
 }
 
@@ -168,18 +168,18 @@ function readableLine({
   isReachable,
   isInStep,
   silentMs,
-  behindLength,
+  behindBytes,
   build,
   newestLevel,
 }: MemberRow): string {
   const title = isLeader ? 'leads' : `is a ${role ?? 'standby or a learner'}`;
-  const isBehind = (behindLength ?? 0) > 0 && isInStep !== true;
+  const isBehind = (behindBytes ?? 0) > 0 && isInStep !== true;
   const remark = isReachable === false ? ', and is not reachable' : isBehind ? ', and is behind' : '';
   const details = Object.entries({
     address,
     isReachable: isReachable ?? 'unknown',
     silentMs: isReachable === false ? silentMs : null,
-    behindLength: isLeader ? null : behindLength,
+    behindBytes: isLeader ? null : behindBytes,
     build,
     newestLevel,
   }).filter(([, value]) => value !== null);

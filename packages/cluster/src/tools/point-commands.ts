@@ -8,7 +8,7 @@ import { choosePoint, expiredIds, type RestoreTarget } from '../points/choose-po
 import { importMirror } from '../points/import-mirror.ts';
 import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
 import { Progress } from '../points/progress.ts';
-import { restoredLength } from '../points/write-point.ts';
+import { restoredBytesOf } from '../points/write-point.ts';
 import { whileStopped } from './mark-files.ts';
 import { scratchDirectoryOf } from './own-archive.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
@@ -27,16 +27,16 @@ export function listPoints(call: ClusterToolCall): number {
     const reach = backup.extended(point);
     const [time, fromTime, toTime] = [point.timeMs, point.startTimeMs, reach.timeMs].map(timeText);
     const isDamaged = !partsOf(point).every((part) => backup.parts.looksIntact(part));
-    const length = restoredLength(point);
+    const restoredBytes = restoredBytesOf(point);
     const [fromPosition, logPosition, toPosition] = [log.startPosition, log.stopPosition, reach.log.stopPosition];
-    const head = `point=${id} time=${time} ${positionsText(point)} length=${length} incarnation=${incarnation}`;
+    const head = `point=${id} time=${time} ${positionsText(point)} restoredBytes=${restoredBytes} incarnation=${incarnation}`;
     const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
     const info = {
       point: id,
       timeMs: point.timeMs,
       snapshotPosition: snapshots[0]?.logPosition ?? null,
       logPosition,
-      length,
+      restoredBytes,
       incarnation,
     };
     const ranges = { fromTimeMs: point.startTimeMs, toTimeMs: reach.timeMs, fromPosition, toPosition };
@@ -89,7 +89,7 @@ export function* prune(
   backup.remove(ids);
   const freed = yield* backup.sweep(isInUse);
   if (ids.length > 0) {
-    print(`deleted points: count=${ids.length} ids=[${ids}] freedLength=${typeof freed === 'number' ? freed : 0}`);
+    print(`deleted points: count=${ids.length} ids=[${ids}] freedBytes=${typeof freed === 'number' ? freed : 0}`);
   }
   if (typeof freed === 'string') {
     print(`unused parts stay, because ${freed}`);

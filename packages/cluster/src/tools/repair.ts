@@ -44,21 +44,21 @@ export async function repair(call: ClusterToolCall, [backup = '']: readonly stri
   const lists = newestFileLists(call);
   const groups = sourceGroups(call, call.platform.files.canonical(backup));
   const root = await servicesDirectory(call);
-  const total = { fileCount: 0, repairedLength: 0, damagedLength: 0 };
+  const total = { fileCount: 0, repairedBytes: 0, damagedBytes: 0 };
   for (const [serviceId, list] of lists.entries()) {
     for (const file of list) {
       const target = { serviceId, directory: serviceFilesDirectory(root, serviceId), file };
       const { repaired, left } = await runDiskTask(call, repairFile(call, target, groups));
       total.fileCount++;
-      total.repairedLength += lengthOfRanges(repaired);
-      total.damagedLength += lengthOfRanges(left);
+      total.repairedBytes += lengthOfRanges(repaired);
+      total.damagedBytes += lengthOfRanges(left);
     }
   }
   call.print(`the files of the newest snapshot are checked: ${fieldsText(total, ' ')}`, total);
-  if (total.repairedLength > 0) {
+  if (total.repairedBytes > 0) {
     call.print('While this member runs, the others that have found the same damage get the blocks within about 15 s.');
   }
-  return total.damagedLength === 0
+  return total.damagedBytes === 0
     ? EXIT_SUCCESS
     : fail(
         call,

@@ -193,18 +193,18 @@ function describeRemains(
   const snapshotPosition = snapshots[0]?.logPosition ?? 'none';
   const lastEntryTime = timeText(reader.timeMs);
   const endPosition = Math.max(logPosition, commitPosition, wreck.log.stopPosition);
-  const lostLength = endPosition - logPosition;
+  const lostBytes = endPosition - logPosition;
   wreck.findings.forEach((finding) => void print(finding));
   print(`kept: snapshotPosition=${snapshotPosition} logPosition=${logPosition} lastEntryTime=${lastEntryTime}`, {
     logPosition,
     lastEntryTime,
-    lostLength,
+    lostBytes,
   });
-  if (lostLength === 0) {
+  if (lostBytes === 0) {
     print('given up: nothing that this member knows of');
     return;
   }
-  print(`given up: lostLength=${lostLength} endPosition=${endPosition}`);
+  print(`given up: lostBytes=${lostBytes} endPosition=${endPosition}`);
   print(
     `That is each call after ${lastEntryTime}: commands, messages, progress of consumers, deletions and revoked grants.`,
   );
@@ -232,9 +232,9 @@ function copyRemains(
     copyOf(wreck.log, snapshots[0]?.logPosition ?? 0, reader.logPosition),
     ...snapshots.map(({ recording }) => copyOf(recording, 0, recording.stopPosition)),
   ];
-  const neededLength = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
-  if (files.usableSpace(path) < neededLength) {
-    const details = `path=${path} neededLength=${neededLength} usableLength=${files.usableSpace(path)}`;
+  const neededBytes = copies.reduce((sum, { info }) => sum + info.stopPosition - info.startPosition, SPARE_LENGTH);
+  if (files.usableSpace(path) < neededBytes) {
+    const details = `path=${path} neededBytes=${neededBytes} usableBytes=${files.usableSpace(path)}`;
     refuse(
       `the disk has no room for a copy of what is kept: ${details}. Make room, or move the directories to a larger disk`,
     );

@@ -18,7 +18,7 @@ import { BackupDirectory } from '../points/backup-directory.ts';
 import { positionsText, type RestorePoint } from '../points/manifest.ts';
 import { BackupDiskError } from '../points/part-store.ts';
 import { PointTaker, type RunMemory, type TakerDependencies } from '../points/take-point.ts';
-import { restoredLength } from '../points/write-point.ts';
+import { restoredBytesOf } from '../points/write-point.ts';
 import { ownDriverOptions } from './own-archive.ts';
 import { progressOf, prune, runPointTask } from './point-commands.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
@@ -96,7 +96,7 @@ class BackupRun {
     const call = this.#call;
     const { backup, config, follows, platform } = this.#dependencies;
     for (let count = 0; !call.signal.aborted; count++) {
-      const { addedLength } = backup.parts;
+      const { addedBytes } = backup.parts;
       try {
         await this.#attempt(count);
         return EXIT_SUCCESS;
@@ -113,7 +113,7 @@ class BackupRun {
         if (call.signal.aborted) {
           break;
         }
-        if (this.#givesUp(backup.parts.addedLength > addedLength)) {
+        if (this.#givesUp(backup.parts.addedBytes > addedBytes)) {
           return fail(call, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
         }
         call.print(`the backup tries again: ${toError(error).message}`);
@@ -155,7 +155,7 @@ class BackupRun {
       if (follows) {
         return await this.#follow(taker, point);
       }
-      const lengths = `length=${restoredLength(point)} addedLength=${backup.parts.addedLength}`;
+      const lengths = `restoredBytes=${restoredBytesOf(point)} addedBytes=${backup.parts.addedBytes}`;
       call.print(`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
     } finally {
       this.#lastEndpoint = taker.endpoint;

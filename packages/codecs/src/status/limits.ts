@@ -59,7 +59,7 @@ export const LIMITS = {
   MEMORY: {
     owner: 'driver',
     what: 'bytes of shared memory',
-    each: { setting: 'aeron.driver.peer.max.memory', fallback: '1g, or a quarter of the file system' },
+    each: { setting: 'aeron.driver.peer.max.memory.bytes', fallback: '1g, or a quarter of the file system' },
     doc:
       'Above half of it, streams stop growing and reuse their pages, which costs processor time. At the limit, new streams are refused. ' +
       'All peers together get at most half of the free space, and an image holds at most four times what it has received.',
@@ -181,9 +181,9 @@ export const LIMITS = {
   INGRESS_ASSEMBLY: {
     owner: 'module',
     what: 'bytes of incomplete messages',
-    each: { setting: 'aeron.cluster.peer.max.assembly.length' },
+    each: { setting: 'aeron.cluster.peer.max.assembly.bytes' },
     all: {
-      setting: 'aeron.cluster.peer.max.assembly.length',
+      setting: 'aeron.cluster.peer.max.assembly.bytes',
       fallback: 'a quarter of the heap, and at least 32m more than this setting',
     },
     doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',

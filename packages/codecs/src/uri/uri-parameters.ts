@@ -166,7 +166,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenTexts({
     doc: 'Length of the socket receive buffer in bytes. 0: default of the operating system.',
   },
   receiverWindowLength: { name: 'rcv-wnd', kind: size(), sides: 'S', doc: 'Initial receiver window in bytes.' },
-  receiverBacklogLength: {
+  receiverBacklogBytes: {
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',

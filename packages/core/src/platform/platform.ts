@@ -486,7 +486,7 @@ export interface Host {
    * The bytes of long-lived objects that the calling thread can hold. It is at most half of the memory of its cgroup or
    * machine.
    */
-  readonly heapLength: number;
+  readonly heapBytes: number;
   /** Whether a process or thread with this id exists. */
   isProcessAlive(id: number): boolean;
   /** Whether this is the `threadId` of a running thread of this process. */

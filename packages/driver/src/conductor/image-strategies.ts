@@ -90,7 +90,7 @@ export function createCongestionControl(
   }
   const uri = parseChannel(channel.uri, 'udp');
   if (congestionControlName(uri, config.congestionControlSupplier) === 'static') {
-    const backlogLength = uriParameter(uri, 'receiverBacklogLength') ?? 0;
+    const backlogLength = uriParameter(uri, 'receiverBacklogBytes') ?? 0;
     const withBacklog = receiverWindowLength(termLength, maxWindowLength + backlogLength);
     return withBacklog > maxWindowLength
       ? new BacklogCongestionControl(maxWindowLength, withBacklog)

@@ -78,7 +78,9 @@ export class PeerBudgets {
       config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
     this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
     this.streams = quotasOf('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
-    this.memory = quotasOf('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, fileSystemLength) });
+    this.memory = quotasOf('MEMORY', {
+      each: config.peerMaxMemoryBytes ?? Math.min(DEFAULT_MAX_MEMORY, fileSystemLength),
+    });
     this.#terms = quotasOf('TERM_LENGTH', { each: config.peerMaxTermLength });
     this.#warnings = quotasOf('DRIVER_WARNINGS');
     this.#lookups = quotasOf('PENDING_LOOKUPS', { exemptsLoopback: true });

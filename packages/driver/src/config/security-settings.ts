@@ -87,8 +87,8 @@ export const peerSettings = settingsTable(
       max: '1g',
       doc: 'Longest term of an image, and of a publication that a peer has asked for. The default allows the longest messages.',
     }),
-    peerMaxMemory: size({
-      property: 'aeron.driver.peer.max.memory',
+    peerMaxMemoryBytes: size({
+      property: 'aeron.driver.peer.max.memory.bytes',
       isBasic: true,
       min: '1m',
       doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system.',

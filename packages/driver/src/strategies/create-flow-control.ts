@@ -189,7 +189,7 @@ export class WindowFlowControl implements FlowControl {
     return senderLimit;
   }
 
-  maxRetransmissionLength(termOffset: number, requestedLength: number, termLength: number): number {
-    return retransmissionLength(termOffset, requestedLength, termLength, this.#receiverWindowMultiple);
+  maxRetransmissionLength(termOffset: number, resendLength: number, termLength: number): number {
+    return retransmissionLength(termOffset, resendLength, termLength, this.#receiverWindowMultiple);
   }
 }

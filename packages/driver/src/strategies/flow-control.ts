@@ -58,7 +58,7 @@ export interface FlowControl {
   /** Called in passes that sent nothing. @returns the new sender limit. */
   onIdle(senderLimit: number, nowNs: number): number;
   /** Maximum length of the retransmission for one NAK, in bytes. */
-  maxRetransmissionLength(termOffset: number, requestedLength: number, termLength: number): number;
+  maxRetransmissionLength(termOffset: number, resendLength: number, termLength: number): number;
 }
 
 /** Called when flow control starts or stops tracking a receiver. */
@@ -75,10 +75,10 @@ const ESTIMATED_WINDOW_LENGTH = 128 * 1024;
 /** Limits a retransmission to the end of the term, the requested length and a number of assumed receiver windows. */
 export function retransmissionLength(
   termOffset: number,
-  requestedLength: number,
+  resendLength: number,
   termLength: number,
   receiverWindowMultiple: number,
 ): number {
   const estimate = Math.min(ESTIMATED_WINDOW_LENGTH, termLength / 2) * receiverWindowMultiple;
-  return Math.min(termLength - termOffset, estimate, requestedLength);
+  return Math.min(termLength - termOffset, estimate, resendLength);
 }

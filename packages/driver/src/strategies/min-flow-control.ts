@@ -128,8 +128,8 @@ export class MinFlowControl implements FlowControl {
     return receivers.length === 0 || !this.hasRequiredReceivers ? senderLimit : this.#slowest(nowNs);
   }
 
-  maxRetransmissionLength(termOffset: number, requestedLength: number, termLength: number): number {
-    return retransmissionLength(termOffset, requestedLength, termLength, this.#options.receiverWindowMultiple);
+  maxRetransmissionLength(termOffset: number, resendLength: number, termLength: number): number {
+    return retransmissionLength(termOffset, resendLength, termLength, this.#options.receiverWindowMultiple);
   }
 
   #matches(report: ReceiverReport): boolean {

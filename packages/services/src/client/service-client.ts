@@ -49,11 +49,11 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions
    * declare. It needs the permission `admin`.
    *
-   * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
+   * @param limitBytes a number, or a text such as `'2g'`. Null goes back to the declared value or the default.
    */
   setLimit(
     name: keyof MemoryLimits | keyof DiskLimits,
-    length: Size | null,
+    limitBytes: Size | null,
     options?: CallOptions,
   ): Promise<ServiceStatus>;
   /** The current version, the progress of an upgrade, and the use of memory. */
@@ -134,7 +134,8 @@ export async function createClient<S extends Shape>(
     status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
     activate: (version: number, options?: CallOptions) =>
       calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
-    setLimit: (name: string, length: Size | null, options?: CallOptions) => setLimit(calls, name, length, options),
+    setLimit: (name: string, limitBytes: Size | null, options?: CallOptions) =>
+      setLimit(calls, name, limitBytes, options),
     ...(isStandby && standbyMembers(rules, calls, host)),
     [INCARNATION_ID]: () => transport.incarnationId(),
     close,
@@ -149,12 +150,17 @@ export function incarnationIdOf(client: object): string | undefined {
 
 /** @throws CallError. */
 export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
-  const length = typeof given === 'string' ? parseSize(given) : given;
-  const problem = length === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, length);
+  const limitBytes = typeof given === 'string' ? parseSize(given) : given;
+  const problem =
+    limitBytes === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, limitBytes);
   if (problem !== undefined) {
     throw invalid(problem);
   }
-  const status = await calls.ask((id) => ({ type: SET_LIMIT, id, name, length: length ?? null }), 'setLimit', options);
+  const status = await calls.ask(
+    (id) => ({ type: SET_LIMIT, id, name, limitBytes: limitBytes ?? null }),
+    'setLimit',
+    options,
+  );
   return status as ServiceStatus;
 }
 

@@ -14,9 +14,9 @@ import type { DiskLimits, MemoryLimits } from './shape.ts';
  * limit. Those two are outside the heap, but its size stands for the memory that the process was given.
  */
 const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
-  tableMemoryLength: 1 / 4,
-  keyMemoryLength: 1 / 8,
-  answerMemoryLength: 1 / 32,
+  tableMemoryBytes: 1 / 4,
+  keyMemoryBytes: 1 / 8,
+  answerMemoryBytes: 1 / 32,
 };
 /** Limits that add up to more than this fraction of a member's heap can exhaust it. */
 const SAFE_HEAP_FRACTION = 3 / 4;
@@ -28,22 +28,22 @@ const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof MemoryLimits)[];
-const DISK_LIMIT_NAMES = ['eventDiskLength', 'topicDiskLength', 'deadLetterDiskLength'] as const;
+const DISK_LIMIT_NAMES = ['eventDiskBytes', 'topicDiskBytes', 'deadLetterDiskBytes'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
 /**
  * The replicated values from which the limits follow. The sizes are those of the leader when the first version began.
  */
 export interface LimitInfo {
-  readonly heapLength: number;
-  readonly diskLength: number;
-  readonly reserveLength: number;
+  readonly heapBytes: number;
+  readonly diskBytes: number;
+  readonly reserveBytes: number;
   readonly operatorLimits: Readonly<Partial<MemoryLimits & DiskLimits>>;
 }
 
 export interface RulesInForce extends Rules {
-  /** `topicDiskLength` in a cluster whose callers have no names. They share with nobody, so it has no default. */
-  readonly anonymousDiskLength: number;
+  /** `topicDiskBytes` in a cluster whose callers have no names. They share with nobody, so it has no default. */
+  readonly anonymousDiskBytes: number;
 }
 
 export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
@@ -53,26 +53,26 @@ export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
   const onDisk = snapshotBounds(info);
   for (const name of MEMORY_LIMIT_NAMES) {
     limits[name] =
-      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapLength * HEAP_FRACTIONS[name], onDisk[name]));
+      chosen(name) ?? Math.floor(Math.min(limits[name], info.heapBytes * HEAP_FRACTIONS[name], onDisk[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
     limits[name] = chosen(name) ?? Math.floor({ ...limits, ...defaultDiskLimits(info) }[name]);
   }
-  return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
+  return { ...rules, limits, anonymousDiskBytes: chosen('topicDiskBytes') ?? Number.MAX_SAFE_INTEGER };
 }
 
 /**
  * Each snapshot has the keys, the answers and the held messages of all callers, so they must fit a small disk. Answers
  * and held messages still grow at a full disk, so they must also fit the reserve. The service itself bounds its tables.
  */
-export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitInfo, 'diskLength' | 'reserveLength'>) {
-  const ofDisk = Math.floor(diskLength * SNAPSHOT_DISK_FRACTION);
-  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveLength * SNAPSHOT_RESERVE_FRACTION)));
+export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'diskBytes' | 'reserveBytes'>) {
+  const ofDisk = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);
+  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveBytes * SNAPSHOT_RESERVE_FRACTION)));
   return {
-    tableMemoryLength: Number.POSITIVE_INFINITY,
-    keyMemoryLength: ofDisk,
-    answerMemoryLength: ofBoth,
-    heldMemoryLength: ofBoth,
+    tableMemoryBytes: Number.POSITIVE_INFINITY,
+    keyMemoryBytes: ofDisk,
+    answerMemoryBytes: ofBoth,
+    heldMemoryBytes: ofBoth,
   };
 }
 
@@ -80,20 +80,18 @@ export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitInfo, 'd
  * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
  * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
  */
-function defaultDiskLimits({ diskLength, reserveLength }: LimitInfo): Omit<DiskLimits, 'eventDiskLength'> {
-  const keptLength = Math.min(reserveLength, (3 / 4) * diskLength);
-  return { topicDiskLength: (diskLength - keptLength) / 3, deadLetterDiskLength: keptLength / 4 };
+function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
+  const keptLength = Math.min(reserveBytes, (3 / 4) * diskBytes);
+  return { topicDiskBytes: (diskBytes - keptLength) / 3, deadLetterDiskBytes: keptLength / 4 };
 }
 
-export function diskLimitsOf({
-  limits: { eventDiskLength, topicDiskLength, deadLetterDiskLength },
-}: Rules): DiskLimits {
-  return { eventDiskLength, topicDiskLength, deadLetterDiskLength };
+export function diskLimitsOf({ limits: { eventDiskBytes, topicDiskBytes, deadLetterDiskBytes } }: Rules): DiskLimits {
+  return { eventDiskBytes, topicDiskBytes, deadLetterDiskBytes };
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
-  const { tableMemoryLength, keyMemoryLength, answerMemoryLength } = limits;
-  return { tableMemoryLength, keyMemoryLength, answerMemoryLength };
+  const { tableMemoryBytes, keyMemoryBytes, answerMemoryBytes } = limits;
+  return { tableMemoryBytes, keyMemoryBytes, answerMemoryBytes };
 }
 
 /** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */
@@ -113,13 +111,13 @@ export function neededHeap(limits: MemoryLimits): { readonly length: number; rea
 }
 
 /** @returns the warning for a member whose heap is too small for these limits. */
-export function heapProblem(rules: Rules, heapLength: number): string | undefined {
+export function heapProblem(rules: Rules, heapBytes: number): string | undefined {
   const limits = memoryLimitsOf(rules);
   const { length, option } = neededHeap(limits);
-  if (length <= heapLength) {
+  if (length <= heapBytes) {
     return undefined;
   }
   const details = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
   const advice = `Start it with ${option} and enough memory for that, or lower the limits with aeron-typed CLUSTER_DIR set-limit NAME SIZE`;
-  return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${details}. ${advice}`;
+  return `this member can run out of heap before the service reaches its limits: heapBytes=${heapBytes} ${details}. ${advice}`;
 }

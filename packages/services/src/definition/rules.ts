@@ -70,12 +70,12 @@ export const NO_RULES: Rules = {
     maxWork: 4_000_000,
     keyTtlMs: 120_000,
     keyMaxTtlMs: 3_600_000,
-    tableMemoryLength: Number.MAX_SAFE_INTEGER,
-    keyMemoryLength: 256 * MIB,
-    answerMemoryLength: 64 * MIB,
-    topicDiskLength: Number.MAX_SAFE_INTEGER,
-    deadLetterDiskLength: Number.MAX_SAFE_INTEGER,
-    eventDiskLength: 1024 * MIB,
+    tableMemoryBytes: Number.MAX_SAFE_INTEGER,
+    keyMemoryBytes: 256 * MIB,
+    answerMemoryBytes: 64 * MIB,
+    topicDiskBytes: Number.MAX_SAFE_INTEGER,
+    deadLetterDiskBytes: Number.MAX_SAFE_INTEGER,
+    eventDiskBytes: 1024 * MIB,
     eventMaxAgeMs: Number.MAX_SAFE_INTEGER,
     whenEventsFull: 'drop',
   },
@@ -131,7 +131,7 @@ export function nextRules(
 }
 
 function amountOf(name: string, limit: Duration | Size): unknown {
-  return name.endsWith('Ms') ? millisecondsOf(name, limit) : name.endsWith('Length') ? bytesOf(name, limit) : limit;
+  return name.endsWith('Ms') ? millisecondsOf(name, limit) : name.endsWith('Bytes') ? bytesOf(name, limit) : limit;
 }
 
 function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {

@@ -240,8 +240,8 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /** Events are deleted at this age; by default never. */
   readonly eventMaxAgeMs: number;
   /**
-   * With `drop`, the default, this age and `eventDiskLength` delete the oldest events. With `refuse`, those that a
-   * named consumer lacks stay, and commands that emit are refused at `eventDiskLength`.
+   * With `drop`, the default, this age and `eventDiskBytes` delete the oldest events. With `refuse`, those that a
+   * named consumer lacks stay, and commands that emit are refused at `eventDiskBytes`.
    */
   readonly whenEventsFull: 'drop' | 'refuse';
 }
@@ -255,30 +255,30 @@ export interface MemoryLimits {
    * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
    * need more fail with LIMIT_REACHED.
    */
-  readonly tableMemoryLength: number;
+  readonly tableMemoryBytes: number;
   /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
-  readonly keyMemoryLength: number;
+  readonly keyMemoryBytes: number;
   /**
    * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client of the
    * identity is forgotten.
    */
-  readonly answerMemoryLength: number;
+  readonly answerMemoryBytes: number;
 }
 
 /** Further limits that an operator can change with `setLimit`. Each caller has a quota of those for topics. */
 export interface DiskLimits {
   /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
-  readonly eventDiskLength: number;
+  readonly eventDiskBytes: number;
   /**
    * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a
    * third of the first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
    */
-  readonly topicDiskLength: number;
+  readonly topicDiskBytes: number;
   /**
    * Bytes for the dead letters of one caller's consumers. Beyond that, a failed message stays with its consumer. The
    * default is a quarter of the first leader's storage reserve.
    */
-  readonly deadLetterDiskLength: number;
+  readonly deadLetterDiskBytes: number;
 }
 
 /** Schemas by name. */
@@ -300,7 +300,7 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
   readonly limits?: {
     readonly [Name in keyof ServiceLimits]?: Name extends `${string}Ms`
       ? Duration
-      : Name extends `${string}Length`
+      : Name extends `${string}Bytes`
         ? Size
         : ServiceLimits[Name];
   };

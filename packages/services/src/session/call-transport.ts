@@ -16,7 +16,7 @@ export interface CallTransport {
   /** The bytes of messages in one request or answer, unless more is known to fit. */
   readonly batchLength: number;
   /** The longest request that reaches the log, in bytes. Undefined while the cluster has not told it. */
-  maxRequestLength(): number | undefined;
+  maxRequestBytes(): number | undefined;
   /** The id of the cluster's incarnation. It changes when the cluster is restored or bootstrapped again. */
   incarnationId(): string | undefined;
   /** The client calls this once, before its first request. */

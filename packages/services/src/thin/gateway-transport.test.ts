@@ -15,7 +15,7 @@ import type { OpenFrameSocket, Ready, TokenSource } from './gateway-link.ts';
 import { openGatewayTransport } from './gateway-transport.ts';
 
 const EXPIRED: ControlFrame = { type: 'refused', code: 'UNAUTHENTICATED', message: 'expired' };
-const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestLength: 20_000 };
+const READY: Ready = { type: 'ready', round: 1, isNewSession: true, incarnationId: 'h', maxRequestBytes: 20_000 };
 
 class Scene {
   nowMs = 0;

@@ -87,7 +87,7 @@ class GatewayTransport implements CallTransport {
       offer: (message, isQuery) => this.#offer(message, isQuery),
       leaderSeenNs: () => this.#leaderSeenNs,
       obstacle: () => (this.#obstacle === undefined ? '' : `; ${this.#obstacle.message}`),
-      maxLength: () => this.maxRequestLength(),
+      maxLength: () => this.maxRequestBytes(),
       onIdle: () => this.#setTimer(),
     });
     this.#link = new GatewayLink(plan, {
@@ -120,8 +120,8 @@ class GatewayTransport implements CallTransport {
     await opened.finally(cancel).finally(removeListener);
   }
 
-  maxRequestLength(): number | undefined {
-    return this.#lastReady && Math.min(this.#lastReady.maxRequestLength, MAX_MESSAGE_LENGTH);
+  maxRequestBytes(): number | undefined {
+    return this.#lastReady && Math.min(this.#lastReady.maxRequestBytes, MAX_MESSAGE_LENGTH);
   }
 
   incarnationId(): string | undefined {

@@ -144,7 +144,7 @@ export class Cursor {
 
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
-    const input = { topic, from, maxLength: link.readLength, only: this.#plan.only, reader, ...this.#holder };
+    const input = { topic, from, maxBytes: link.readLength, only: this.#plan.only, reader, ...this.#holder };
     // An offset alone would be taken on trust in the next incarnation.
     const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {

@@ -104,7 +104,7 @@ export class TopicLink {
 
   /** The bytes of records in one publish. An entry costs the members as much as about 100 KiB of its bytes. */
   get publishLength(): number {
-    const requestLength = this.#transport.maxRequestLength();
+    const requestLength = this.#transport.maxRequestBytes();
     return requestLength === undefined
       ? this.batchLength
       : Math.min(BATCHES_PER_PUBLISH * this.batchLength, requestLength - PUBLISH_OVERHEAD_LENGTH);
@@ -257,7 +257,7 @@ export class TopicLink {
     const rows: Row[] = [];
     for (;;) {
       const last = rows.at(-1);
-      const more = await page({ after: last === undefined ? '' : keyOf(last), maxLength: this.batchLength });
+      const more = await page({ after: last === undefined ? '' : keyOf(last), maxBytes: this.batchLength });
       if (more.length === 0) {
         return rows;
       }

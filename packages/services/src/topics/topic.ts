@@ -152,7 +152,7 @@ class TopicHandle {
     const input = {
       topic: this.name,
       from: 'last',
-      maxLength: 0,
+      maxBytes: 0,
       only: null,
       reader: null,
       consumer: null,

@@ -77,7 +77,7 @@ export class WorkerLink {
   #received = 0;
   #reader: number | undefined;
   /** Falls if the leader could not put a whole lease into its answer. */
-  #maxLength = WITHOUT_END;
+  #maxBytes = WITHOUT_END;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(source: Source, plan: Membership, listener: WorkerListener, checkIncarnation: () => void) {
@@ -122,7 +122,7 @@ export class WorkerLink {
         signal.throwIfAborted();
         if (isAtLimit && !knowsLimit) {
           this.#warnedMs = link.nowMs();
-          const details = `topic=${topic} consumer=${member.consumer} name=heldMemoryLength`;
+          const details = `topic=${topic} consumer=${member.consumer} name=heldMemoryBytes`;
           link.warn(`newer messages wait, because those that wait already have reached a limit: ${details}`);
         }
         if (isUnknown) {
@@ -213,7 +213,7 @@ export class WorkerLink {
       received: this.#received,
       isStopping: this.#stopping.signal.aborted,
       ...this.#listener.onTake(),
-      maxLength: Math.min(link.readLength, this.#maxLength),
+      maxBytes: Math.min(link.readLength, this.#maxBytes),
       leaseMs,
       clockMs: sentMs,
       done,
@@ -258,7 +258,7 @@ export class WorkerLink {
     const { lease, records, unread } = leased;
     this.#received = lease;
     this.owesTake = true;
-    this.#maxLength = unread.length > 0 ? Math.max(MIN_LEASE_LENGTH, records.length) : 2 * this.#maxLength;
+    this.#maxBytes = unread.length > 0 ? Math.max(MIN_LEASE_LENGTH, records.length) : 2 * this.#maxBytes;
     for (const id of unread) {
       addTo(this.#returned, lease, id);
     }

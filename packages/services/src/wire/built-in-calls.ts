@@ -138,7 +138,7 @@ const FAILURE = {
   next: orNull(either(WAIT, oneOf('never'))),
 };
 /** A list may be too long for one answer. It goes on behind the name in `after`, and ends with an empty answer. */
-const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxLength: COUNT };
+const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
 const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
 
 const OPENED = plain<OpenedTopic>('`{ info, ownership, setBy? }`, where `info` is a `TopicInfo`');
@@ -151,7 +151,7 @@ export const BUILT_IN_CALLS = {
     fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
     result: plain<number>('the id of the caller'),
     right: 'none',
-    grows: ['answerMemoryLength'],
+    grows: ['answerMemoryBytes'],
     work: 0,
   },
   status: {
@@ -187,13 +187,13 @@ export const BUILT_IN_CALLS = {
     fields: { id: COUNT, version: COUNT },
     result: NOTHING,
     right: 'admin',
-    grows: ['tableMemoryLength', 'eventDiskLength', 'topicDiskLength'],
+    grows: ['tableMemoryBytes', 'eventDiskBytes', 'topicDiskBytes'],
     work: 0,
   },
   setLimit: {
     kind: 'request',
     doc: 'Changes a limit on all members.',
-    fields: { id: COUNT, name: NAME, length: orNull(COUNT) },
+    fields: { id: COUNT, name: NAME, limitBytes: orNull(COUNT) },
     result: SERVICE_STATUS,
     right: 'admin',
     grows: [],
@@ -241,7 +241,7 @@ export const BUILT_IN_CALLS = {
     fields: { ...OF_TOPIC, records: BYTES },
     result: PUBLISH_RESULT,
     right: 'publish',
-    grows: ['topicDiskLength', 'keyMemoryLength', 'heldMemoryLength'],
+    grows: ['topicDiskBytes', 'keyMemoryBytes', 'heldMemoryBytes'],
     work: 0,
   },
   'aeron.acquire': {
@@ -287,7 +287,7 @@ export const BUILT_IN_CALLS = {
     },
     result: NOTHING,
     right: 'consume',
-    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'heldMemoryLength'],
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'workers', 'heldMemoryBytes'],
     work: RARE_WORK,
   },
   'aeron.take': {
@@ -301,7 +301,7 @@ export const BUILT_IN_CALLS = {
       concurrency: between(0, MAX_CONCURRENCY),
       aheadCount: between(0, MAX_TAKE_COUNT),
       runLength: between(1, MAX_TAKE_COUNT),
-      maxLength: COUNT,
+      maxBytes: COUNT,
       leaseMs: DURATION,
       clockMs: COUNT,
       done: BY_LEASE,
@@ -311,7 +311,7 @@ export const BUILT_IN_CALLS = {
     },
     result: plain<TakeResult>('`{ lost, expired }`'),
     right: 'consume',
-    grows: ['heldMemoryLength', 'deadLetterDiskLength'],
+    grows: ['heldMemoryBytes', 'deadLetterDiskBytes'],
     work: 30_000,
   },
   'aeron.finish': {
@@ -324,7 +324,7 @@ export const BUILT_IN_CALLS = {
     },
     result: NOTHING,
     right: 'consume',
-    grows: ['topicDiskLength', 'heldMemoryLength'],
+    grows: ['topicDiskBytes', 'heldMemoryBytes'],
     work: 2000,
   },
   'aeron.reset': {
@@ -333,7 +333,7 @@ export const BUILT_IN_CALLS = {
     fields: { ...OF_CONSUMER, from: KNOWN_START },
     result: plain<ConsumerPlace>('a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`'),
     right: 'consume',
-    grows: ['heldMemoryLength'],
+    grows: ['heldMemoryBytes'],
     work: RARE_WORK,
   },
   'aeron.dropConsumer': {
@@ -351,7 +351,7 @@ export const BUILT_IN_CALLS = {
     fields: OF_CONSUMER,
     result: plain<number>('their number'),
     right: 'consume',
-    grows: ['heldMemoryLength'],
+    grows: ['heldMemoryBytes'],
     work: RARE_WORK,
   },
   'aeron.retryNow': {
@@ -493,7 +493,7 @@ export const BUILT_IN_CALLS = {
     fields: {
       ...OF_TOPIC,
       from: either(oneOf('last'), START),
-      maxLength: COUNT,
+      maxBytes: COUNT,
       only: orNull(listOf(MAX_FILTER_COUNT, NAME)),
       reader: orNull(COUNT),
       consumer: orNull(PLAIN_NAME),

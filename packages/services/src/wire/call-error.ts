@@ -18,7 +18,8 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   KEY_REUSED: 'The idempotency key was used for another command or input.',
   LIMIT_REACHED:
     'The call does too much work, or there is no room for its rows, its idempotency key, its messages or its name.',
-  DISK_FULL: 'No majority has the free space of `aeron.cluster.storage.reserve`. Reading and deleting still work.',
+  DISK_FULL:
+    'No majority has the free space of `aeron.cluster.storage.reserve.bytes`. Reading and deleting still work.',
   NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
   NOT_READY: 'Not all members run the version to activate, or not all were asked for the messages to give up.',
   CLIENT_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',

@@ -93,7 +93,7 @@ export interface SetLimit {
   readonly id: number;
   readonly name: string;
   /** Null takes back the operator's value. */
-  readonly length: number | null;
+  readonly limitBytes: number | null;
 }
 
 /** A member has the code of the version that follows `fromVersion`, or of a higher feature level. */
@@ -123,9 +123,9 @@ export interface FirstVersion {
   readonly schemaHash: string;
   readonly secret: string;
   /** The heap, the disk and the storage reserve of the leader. The default limits follow from them. */
-  readonly heapLength: number;
-  readonly diskLength: number;
-  readonly reserveLength: number;
+  readonly heapBytes: number;
+  readonly diskBytes: number;
+  readonly reserveBytes: number;
   readonly featureLevel: number;
 }
 
@@ -163,11 +163,11 @@ export interface ServiceStatus {
   readonly isFeatureLevelHeld: boolean;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
-  /** The bytes that rows and timers take of `tableMemoryLength`. */
-  readonly tableMemoryUsed: number;
+  /** The bytes that rows and timers take of `tableMemoryBytes`. */
+  readonly tableMemoryUsedBytes: number;
   /** The limits that are in force, in bytes. */
-  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryLength`, number>>;
-  readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskLength`, number>>;
+  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryBytes`, number>>;
+  readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskBytes`, number>>;
 }
 
 /** The row of `BUILT_IN_CALLS` for each type of request that has no name in its fields. */
@@ -238,7 +238,7 @@ type RequestFields =
   | readonly [type: typeof STATUS, id: number]
   | readonly [...announcement: AnnouncementFields, secret: string]
   | readonly [type: typeof ACTIVATE, id: number, version: number]
-  | readonly [type: typeof SET_LIMIT, id: number, name: string, length: number | null];
+  | readonly [type: typeof SET_LIMIT, id: number, name: string, limitBytes: number | null];
 
 /** @returns undefined if the message does not follow the envelope. */
 export function decodeRequest(message: unknown): Request | undefined {
@@ -273,8 +273,8 @@ export function decodeRequest(message: unknown): Request | undefined {
       return { type, id, version };
     }
     case SET_LIMIT: {
-      const [type, id, name, length] = message;
-      return { type, id, name, length };
+      const [type, id, name, limitBytes] = message;
+      return { type, id, name, limitBytes };
     }
   }
 }
@@ -299,7 +299,7 @@ export function requestFields(request: Request): RequestFields {
     case ACTIVATE:
       return [ACTIVATE, request.id, request.version];
     case SET_LIMIT:
-      return [SET_LIMIT, request.id, request.name, request.length];
+      return [SET_LIMIT, request.id, request.name, request.limitBytes];
   }
 }
 
@@ -332,14 +332,14 @@ export function announcementFields(announcement: Announcement): AnnouncementFiel
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel = 0] = Array.isArray(message)
+  const [version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel = 0] = Array.isArray(message)
     ? message
     : [];
   return isCount(version) &&
     isName(schemaHash) &&
     isName(secret) &&
-    [heapLength, diskLength, reserveLength, featureLevel].every(isCount)
-    ? { version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel }
+    [heapBytes, diskBytes, reserveBytes, featureLevel].every(isCount)
+    ? { version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel }
     : undefined;
 }
 
@@ -347,12 +347,12 @@ export function firstVersionFields({
   version,
   schemaHash,
   secret,
-  heapLength,
-  diskLength,
-  reserveLength,
+  heapBytes,
+  diskBytes,
+  reserveBytes,
   featureLevel,
 }: FirstVersion): unknown[] {
-  return [version, schemaHash, secret, heapLength, diskLength, reserveLength, featureLevel];
+  return [version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel];
 }
 
 /** @returns undefined for any other message. */

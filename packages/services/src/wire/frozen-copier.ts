@@ -88,7 +88,7 @@ export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
   /** An estimate of what the copy takes in the heap. It is the same on all members. */
-  heapLength = 0;
+  heapBytes = 0;
   /** Does not depend on the order of properties. It covers long texts and bytes only if the purpose has a hash. */
   hash = 0;
   /** Bytes and dates can't be frozen, so whoever hands out such a value must copy it. */
@@ -113,7 +113,7 @@ export class FrozenCopier {
    */
   copy<Value>(value: Value, what: string, maxLength: number): Value {
     this.length = 0;
-    this.heapLength = 0;
+    this.heapBytes = 0;
     this.hash = 0;
     this.isMutable = false;
     this.#maxLength = maxLength;
@@ -161,7 +161,7 @@ export class FrozenCopier {
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
-      this.heapLength += HEAP.array + HEAP.item * value.length;
+      this.heapBytes += HEAP.array + HEAP.item * value.length;
       this.hash = mix(this.hash + TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
@@ -172,7 +172,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.isMutable = true;
-      this.heapLength += HEAP.bytes + value.length;
+      this.heapBytes += HEAP.bytes + value.length;
       if (this.#isHashed) {
         const hashOfBytes = value.length > MAX_LOOP_LENGTH ? crc32(value) : fnv1a(0, value);
         this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes);
@@ -197,7 +197,7 @@ export class FrozenCopier {
     }
     this.#count(HEADER_LENGTH);
     this.isMutable = true;
-    this.heapLength += HEAP.date;
+    this.heapBytes += HEAP.date;
     this.hash = mix(this.hash, TAGS.date);
     return new Date(this.#number(timeMs));
   }
@@ -216,7 +216,7 @@ export class FrozenCopier {
         this.hash = 0;
         this.#count(HEADER_LENGTH);
         this.#text(key);
-        this.heapLength += HEAP.property - HEAP.text;
+        this.heapBytes += HEAP.property - HEAP.text;
         const first = key.charCodeAt(0);
         const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(key) - indexCapacity : -1;
         if (gap >= 0 && gap < MAX_INDEX_GAP) {
@@ -227,7 +227,7 @@ export class FrozenCopier {
       }
     }
     this.hash = mix(before + TAGS.record, sum);
-    this.heapLength += HEAP.record + HEAP.item * indexCapacity;
+    this.heapBytes += HEAP.record + HEAP.item * indexCapacity;
     return this.#finished(copy, depth);
   }
 
@@ -240,7 +240,7 @@ export class FrozenCopier {
       this.hash = mix(this.hash + TAGS.integer, value);
       return value | 0;
     }
-    this.heapLength += HEAP.number;
+    this.heapBytes += HEAP.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
     float.setFloat64(0, canonical);
     this.hash = mix(mix(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
@@ -262,7 +262,7 @@ export class FrozenCopier {
       }
     }
     this.hash = hash;
-    this.heapLength += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;
+    this.heapBytes += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;
     if (bits > 0x7f) {
       this.#count(2 * text.length);
     }

@@ -35,7 +35,7 @@ const CONTROL_FRAMES = {
   /** A round has begun. The client answers with `begin`, and then sends again all that has no answer. */
   ready: {
     kind: 18,
-    fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(TEXT), maxRequestLength: COUNT },
+    fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(TEXT), maxRequestBytes: COUNT },
   },
   begin: { kind: 19, fields: { round: COUNT } },
   /** The gateway can't reach a leader. It keeps trying, and then sends `ready`. */

@@ -17,53 +17,53 @@ export interface ResourceRow {
 }
 
 export const RESOURCES = {
-  tableMemoryLength: {
+  tableMemoryBytes: {
     what: 'bytes of rows and timers',
     owner: 'the service',
     limit: 'a quarter of the heap',
     atLimit:
-      'commands that add rows or timers are refused. Delete rows, or raise it with aeron-typed CLUSTER_DIR set-limit tableMemoryLength SIZE',
+      'commands that add rows or timers are refused. Delete rows, or raise it with aeron-typed CLUSTER_DIR set-limit tableMemoryBytes SIZE',
     needsFreeDisk: false,
   },
-  keyMemoryLength: {
+  keyMemoryBytes: {
     what: 'bytes of idempotency keys, and of the ids of messages',
     owner: 'the caller',
     limit: '256 MiB, and at most an eighth of the heap and 1/32 of the disk',
     atLimit:
-      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with aeron-typed CLUSTER_DIR set-limit keyMemoryLength SIZE',
+      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with aeron-typed CLUSTER_DIR set-limit keyMemoryBytes SIZE',
     needsFreeDisk: false,
   },
-  answerMemoryLength: {
+  answerMemoryBytes: {
     what: 'bytes of stored answers',
     owner: 'the caller',
     limit: '64 MiB, and at most 1/32 of the heap and of the disk; less with a storage reserve below 512 MiB',
     atLimit: 'the longest silent clients are forgotten',
     needsFreeDisk: false,
   },
-  eventDiskLength: {
+  eventDiskBytes: {
     what: 'bytes of events that a consumer lacks',
     owner: 'the service',
     limit: '1 GiB',
     atLimit: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
     needsFreeDisk: true,
   },
-  topicDiskLength: {
+  topicDiskBytes: {
     what: 'bytes of the files of topics',
     owner: 'the caller that has published them',
     limit: 'a third of the disk without its reserve; none for callers without keys or names',
     atLimit:
-      'publishing is refused. Give the topics of its messages a lower maxBytes or maxAge, delete some, or raise it with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE',
+      'publishing is refused. Give the topics of its messages a lower maxBytes or maxAge, delete some, or raise it with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE',
     needsFreeDisk: true,
   },
-  deadLetterDiskLength: {
+  deadLetterDiskBytes: {
     what: 'bytes of dead letters, including those that were deleted in the last 10 minutes',
     owner: 'the owner of the consumer',
     limit: 'a quarter of the storage reserve',
     atLimit:
-      'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with aeron-typed CLUSTER_DIR set-limit deadLetterDiskLength SIZE',
+      'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with aeron-typed CLUSTER_DIR set-limit deadLetterDiskBytes SIZE',
     needsFreeDisk: false,
   },
-  heldMemoryLength: {
+  heldMemoryBytes: {
     what: 'bytes of memory for messages that are with a worker, or wait for a retry, for their time or for their key',
     owner: 'the owner of the consumer',
     limit: '80 MiB, which is 1.1 million messages, and at most 1/32 of the disk and an eighth of the storage reserve',
@@ -120,7 +120,7 @@ export const RESOURCES = {
     atLimit: 'the metrics leave out some consumers of the callers that have most. aeron-topics lag shows them all',
     needsFreeDisk: false,
   },
-  reserveLogLength: {
+  reserveLogBytes: {
     what: 'bytes that calls have added to the log at a full disk, since the last snapshot',
     owner: 'the caller',
     limit: '1/32 of the storage reserve for its consumers, and as much for its other calls',

@@ -53,9 +53,9 @@ export interface CallerInfo {
   /** Its topics, including one for the dead letters of each of its shared consumers. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** What it has published to any topic, and is still stored. That counts for its quota of `topicDiskLength`. */
+  /** What it has published to any topic, and is still stored. That counts for its quota of `topicDiskBytes`. */
   readonly topicBytes: number;
-  /** What counts for its quota of `deadLetterDiskLength`. */
+  /** What counts for its quota of `deadLetterDiskBytes`. */
   readonly deadLetterBytes: number;
   /** What counts for its quota of the memory for messages that its workers have not done. */
   readonly heldBytes: number;
@@ -162,7 +162,7 @@ export interface ConsumerInfo {
   readonly deadLetterCount: number;
   /** The messages that retention has deleted while they waited for a retry, for their time or for their key. */
   readonly expiredCount: number;
-  /** Whether it looks at no newer messages, because its waiting messages use up `heldMemoryLength`. */
+  /** Whether it looks at no newer messages, because its waiting messages use up `heldMemoryBytes`. */
   readonly isAtLimit: boolean;
 }
 

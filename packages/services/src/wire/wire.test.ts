@@ -123,7 +123,7 @@ describe('the envelope', () => {
     [[3, 9], { type: 3, id: 9 }],
     [[4, 1, [0, 1], 2, 3, 'o', true, 4, 's'], { type: 4, announcement, secret: 's' }],
     [[5, 9, 2], { type: 5, id: 9, version: 2 }],
-    [[6, 9, 'limit', null], { type: 6, id: 9, name: 'limit', length: null }],
+    [[6, 9, 'limit', null], { type: 6, id: 9, name: 'limit', limitBytes: null }],
   ])('names the fields of the request %j, and writes them back', (fields, named) => {
     expect(decodeRequest(fields)).toEqual(named);
     expect(requestFields(named as never)).toStrictEqual(fields);

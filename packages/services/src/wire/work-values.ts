@@ -91,7 +91,7 @@ export interface Credit {
   /** The most messages of one key. */
   readonly runLength: number;
   /** The most bytes of one lease. */
-  readonly maxLength: number;
+  readonly maxBytes: number;
   /** For how long it holds its messages if it is not heard of again. */
   readonly leaseMs: number;
   /** Its own clock. A lease tells its start by that clock, so the clocks need not agree. */

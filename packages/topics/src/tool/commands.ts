@@ -377,10 +377,10 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   if (info.owner === '' || info.maxBytes === null || info.sentBackOffset !== undefined || call.settings.standby) {
     return;
   }
-  const { topicDiskLength } = (await call.client.status({ signal: call.signal })).diskLimits;
-  if (info.maxBytes >= topicDiskLength) {
-    const details = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
-    const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskLength SIZE';
+  const { topicDiskBytes } = (await call.client.status({ signal: call.signal })).diskLimits;
+  if (info.maxBytes >= topicDiskBytes) {
+    const details = `maxBytes=${sizeText(info.maxBytes)} topicDiskBytes=${sizeText(topicDiskBytes)}`;
+    const advice = 'Lower --max-bytes, or raise the limit with aeron-typed CLUSTER_DIR set-limit topicDiskBytes SIZE';
     call.warn(
       `publishing will stop at the quota of a single publisher, before the topic reaches its size: ${details}. ${advice}`,
     );

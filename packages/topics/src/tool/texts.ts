@@ -162,7 +162,7 @@ function stateText(consumer: ConsumerInfo): string {
   const states = {
     'retention has passed it; reset it': consumer.hasLostMessages,
     'no instance': consumer.instanceCount === 0,
-    'at the limit heldMemoryLength; newer messages wait': consumer.isAtLimit,
+    'at the limit heldMemoryBytes; newer messages wait': consumer.isAtLimit,
     retrying: consumer.retryingCount > 0,
     active: consumer.isActive,
     delayed: consumer.delayedCount > 0,

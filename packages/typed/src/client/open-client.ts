@@ -85,7 +85,7 @@ export function transportOf(
     },
     isStandby: settings.readsStandby,
     batchLength,
-    maxRequestLength: () => hooks.maxMessageLength,
+    maxRequestBytes: () => hooks.maxMessageLength,
     incarnationId: () => cluster.incarnationId,
     useEnvelope: (envelope) => hooks.useEnvelope(envelope),
     request: hooks.addRequest,

@@ -27,7 +27,7 @@ const INTERNAL_NAMES = [
   'Membership',
   'directorySettings',
   'ENTRY_OVERHEAD_LENGTH',
-  'FILE_BLOCK_HEADER_LENGTH',
+  'FILE_BLOCK_HEADER_BYTES',
   'SERVICE_METRIC_TYPE_ID',
   // These convert the time of the cluster's clock.
   'Moment',

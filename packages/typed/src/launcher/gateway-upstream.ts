@@ -48,7 +48,7 @@ export class GatewayUpstream implements Upstream {
     return this.#client?.incarnationId;
   }
 
-  get maxRequestLength(): number {
+  get maxRequestBytes(): number {
     return this.#client?.hooks.maxMessageLength ?? 0;
   }
 

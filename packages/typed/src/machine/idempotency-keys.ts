@@ -81,23 +81,23 @@ export class IdempotencyKeys {
   }
 
   /** While the quota of the owner is full, drops the keys of the scope that are no longer sure to hold. */
-  makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): Usage {
+  makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryBytes }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
     for (let count = 0; queue !== undefined && count < MAX_DROPS_FOR_ROOM; count++) {
-      if (!(this.quotas.isFull(scope.owner, keyMemoryLength) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
+      if (!(this.quotas.isFull(scope.owner, keyMemoryBytes) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
         break;
       }
     }
-    return this.quotas.usageOf(scope.owner, keyMemoryLength);
+    return this.quotas.usageOf(scope.owner, keyMemoryBytes);
   }
 
   /** Drops keys whose time is over. It begins with the scope whose oldest key has been due for longest. */
-  expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryLength }: ServiceLimits): void {
+  expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryBytes }: ServiceLimits): void {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
     const ttlOf = ({ hasIds }: KeyQueue): number =>
-      hasIds || this.quotas.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs;
+      hasIds || this.quotas.isCrowded(keyMemoryBytes) ? keyTtlMs : keyMaxTtlMs;
     const dueOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
     const due = [...this.#queues.values()].filter((queue) => dueOf(queue) < nowMs).sort((a, b) => dueOf(a) - dueOf(b));
     let dropsLeft = MAX_DROPS_PER_STEP;

@@ -23,16 +23,16 @@ export function permissionOf(dependencies: RequestDependencies, session: ClientS
   return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
 }
 
-/** Overrides a limit that the service declares. A length of null restores the declared limit. */
+/** Overrides a limit that the service declares. Null restores the declared limit. */
 export function setLimit(
   dependencies: RequestDependencies,
   newest: Rules,
   session: ClientSession,
-  { name, length }: SetLimit,
+  { name, limitBytes }: SetLimit,
 ): Outcome {
   const { scalars } = dependencies.state;
   const permission = permissionOf(dependencies, session, 'setLimit');
-  const problem = limitProblem(name, length);
+  const problem = limitProblem(name, limitBytes);
   if (permission.code !== null) {
     return permission;
   }
@@ -43,7 +43,7 @@ export function setLimit(
     return failure('NOT_READY', 'the first version of the service has not begun');
   }
   const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
-  scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
+  scalars.operatorLimits = Object.fromEntries(limitBytes === null ? others : [...others, [name, limitBytes]]);
   const declared = requireRules(newest, scalars.version, scalars.schemaHash, dependencies.cluster.logPosition);
   dependencies.executor = new Executor(dependencies, declared);
   configureEvents(dependencies);
@@ -59,7 +59,7 @@ export function statusOf({ executor, state }: RequestDependencies): ServiceStatu
     featureLevel: scalars.featureLevel,
     isFeatureLevelHeld: scalars.isFeatureLevelHeld,
     checkpoint: checkpointOf(state),
-    tableMemoryUsed: state.tableMemoryUsed,
+    tableMemoryUsedBytes: state.tableMemoryUsedBytes,
     memoryLimits: memoryLimitsOf(executor.rules),
     diskLimits: diskLimitsOf(executor.rules),
   };

@@ -168,10 +168,10 @@ export class Commands {
           }
         : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
-    const { keyMemoryLength, keyTtlMs } = rules.limits;
+    const { keyMemoryBytes, keyTtlMs } = rules.limits;
     const usage = keys.makeRoom(scope, nowMs, rules.limits);
     if (usage.used >= usage.limit) {
-      const details = `keyMemoryLength=${keyMemoryLength} keyTtlMs=${keyTtlMs}`;
+      const details = `keyMemoryBytes=${keyMemoryBytes} keyTtlMs=${keyTtlMs}`;
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${details}`);
     }
     const execution = executor.apply('commands', name, input, identity);

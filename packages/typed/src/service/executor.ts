@@ -131,7 +131,7 @@ export class Executor implements TopicHost {
     const tables = this.#tables;
     const isCommand = kind === 'commands';
     this.#effects = undefined;
-    const { heapLength } = tables;
+    const { heapBytes } = tables;
     tables.begin();
     let execution: Execution;
     try {
@@ -140,7 +140,7 @@ export class Executor implements TopicHost {
       if (isCommand) {
         this.#requireRoomForEvents();
       }
-      const growthLength = tables.heapLength - heapLength + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
+      const growthLength = tables.heapBytes - heapBytes + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
       if (this.#state.scalars.diskLevel !== DISK_OK) {
         this.#requireNoDisk(growthLength);
       }
@@ -222,7 +222,7 @@ export class Executor implements TopicHost {
   shrinks(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
-    const { heapLength } = tables;
+    const { heapBytes } = tables;
     this.#effects = undefined;
     tables.begin();
     try {
@@ -231,7 +231,7 @@ export class Executor implements TopicHost {
         () => handler && success(this.#call(handler, this.#context, input, name)),
       );
       const { timerLength = 0 } = (this.#effects as Effects | undefined) ?? {};
-      return code === null && !this.#hasMessages && tables.heapLength + timerLength < heapLength;
+      return code === null && !this.#hasMessages && tables.heapBytes + timerLength < heapBytes;
     } finally {
       tables.rollBack();
     }
@@ -332,7 +332,7 @@ export class Executor implements TopicHost {
     tables.hash = hash;
     const result = this.#run('', run);
     tables.commit();
-    if (tables.heapLength + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapLength) {
+    if (tables.heapBytes + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapBytes) {
       this.#requireRoomForRows(1);
     }
     return result;
@@ -365,18 +365,18 @@ export class Executor implements TopicHost {
     const { limits } = this.rules;
     if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
       const problem = 'there is no room for events, because a consumer is behind';
-      throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskLength=${limits.eventDiskLength}`));
+      throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskBytes=${limits.eventDiskBytes}`));
     }
   }
 
   #requireRoomForRows(allowance: number): void {
-    const limit = this.rules.limits.tableMemoryLength;
-    const needed = this.#tables.heapLength + this.#state.timers.heapLength + (this.#effects?.timerLength ?? 0);
+    const limit = this.rules.limits.tableMemoryBytes;
+    const needed = this.#tables.heapBytes + this.#state.timers.heapBytes + (this.#effects?.timerLength ?? 0);
     if (needed > allowance * limit) {
       const advice =
-        'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryLength SIZE';
+        'Delete rows, or have an operator raise the limit with aeron-typed CLUSTER_DIR set-limit tableMemoryBytes SIZE';
       throw new Rejection(
-        refusal('LIMIT_REACHED', `the tables are full: neededLength=${needed} tableMemoryLength=${limit}. ${advice}`),
+        refusal('LIMIT_REACHED', `the tables are full: neededBytes=${needed} tableMemoryBytes=${limit}. ${advice}`),
       );
     }
   }
@@ -452,13 +452,13 @@ export class Executor implements TopicHost {
       const timer = endingWith([name], copier.copy(storedInputOf(schema, input, what), what, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
-      const heapLength = TIMER_LENGTH + copier.heapLength;
-      effects.timerLength += heapLength;
+      const heapBytes = TIMER_LENGTH + copier.heapBytes;
+      effects.timerLength += heapBytes;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
       const deadline = deadlineOf(cluster, this.nowMs + Math.ceil(delayMs));
       effects.actions.push(() => {
         scalars.lastTimerId = timerId;
-        timers.set(timerId, timer, heapLength);
+        timers.set(timerId, timer, heapBytes);
         this.#replies.request(() => cluster.scheduleTimer(timerId, deadline));
       });
       return timerId;
@@ -476,7 +476,7 @@ export class Executor implements TopicHost {
     effects.cancelledIds ??= new Set();
     if (!effects.cancelledIds.has(timerId)) {
       effects.cancelledIds.add(timerId);
-      effects.timerLength -= this.#state.timers.find(timerId)?.heapLength ?? 0;
+      effects.timerLength -= this.#state.timers.find(timerId)?.heapBytes ?? 0;
     }
     const cancel = (): void => this.#cluster.cancelTimer(timerId);
     const { postponedTimers, timers } = this.#state;

@@ -25,7 +25,7 @@ function start() {
     );
   const worker = new TestWorker((name, input) => client.attempt(name, input));
   const take = worker.take.bind(worker);
-  const read = (input: object) => READ_RESULT.unpack(client.call(...valid('aeron.read', { maxLength: 1, ...input })));
+  const read = (input: object) => READ_RESULT.unpack(client.call(...valid('aeron.read', { maxBytes: 1, ...input })));
   client.call(...valid('aeron.create', { settings: { maxBytes: 2 ** 20 } }));
   return { service, client, publish, take, read };
 }

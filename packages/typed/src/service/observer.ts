@@ -220,7 +220,7 @@ export class Observer {
       return;
     }
     this.#checkedRules = rules;
-    const problem = heapProblem(rules, aeron.platform.host.heapLength);
+    const problem = heapProblem(rules, aeron.platform.host.heapBytes);
     if (problem !== undefined) {
       this.#warned.add(HEAP_WARNING);
       context.onError(new AeronError('CLUSTER', problem, { category: 'WARN' }));

@@ -75,7 +75,8 @@ describe('a handler that publishes', () => {
 
   it('uses the quota of its caller, and a refusal leaves the idempotency key unused', () => {
     const { service, member, ann } = start();
-    const limit = (length: number) => member.log(messageFor(member, 'setLimit', { name: 'topicDiskLength', length }));
+    const limit = (limitBytes: number) =>
+      member.log(messageFor(member, 'setLimit', { name: 'topicDiskBytes', limitBytes }));
     const place = () => codeOf(ann.log(ann.command('place', { id: 'a' }, { idempotencyKey: 'k' })).outcome);
     limit(100_000);
     ann.call('fill', 100_000);

@@ -19,7 +19,7 @@ const TIME_MS = 1_700_000_000_000;
 const SECRET = 2 ** 52 + 1;
 const base = defineService({ version: 1, state: { rows: table<number>() } });
 
-const READ = { topic: '$events', from: 'start', maxLength: 1e6, only: null, reader: null, consumer: null, epoch: 0 };
+const READ = { topic: '$events', from: 'start', maxBytes: 1e6, only: null, reader: null, consumer: null, epoch: 0 };
 const readOf = (fields: object) => [2, 1, 'aeron.read', { ...READ, ...fields }];
 const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1, host: '', pid: 1 });
 /** Each event is a batch of its own. */
@@ -273,7 +273,7 @@ describe('a caller', () => {
     version: 1,
     state: { users: table<{ mail: string }>().index('mail', ['mail'], { unique: true }) },
     events: { joined: v.string(), noted: v.string() },
-    limits: { keyMemoryLength: 3000 },
+    limits: { keyMemoryBytes: 3000 },
   })
     .command('join', v.string(), ({ state, caller, emit }, mail) => {
       emit('joined', caller);

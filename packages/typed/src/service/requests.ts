@@ -83,7 +83,7 @@ export class Requests {
     return {
       ...this.#state.usage(this.rules),
       readers: this.#topics.readerUsage,
-      reserveLogLength: this.validation.reserveUsage,
+      reserveLogBytes: this.validation.reserveUsage,
     };
   }
 

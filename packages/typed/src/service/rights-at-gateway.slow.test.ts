@@ -43,7 +43,7 @@ async function gatewayTo(client: TestClient, rules: Rules = defineService({ vers
     return {
       obstacle: undefined,
       incarnationId: 'a',
-      maxRequestLength: 100_000,
+      maxRequestBytes: 100_000,
       openSession: (connectionId) => soon(() => listener.onOpened(connectionId, 1)),
       closeSession: () => true,
       offer(sessionId, message, isQuery) {

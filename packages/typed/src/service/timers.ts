@@ -58,19 +58,19 @@ function resume(dependencies: RequestDependencies, maxCount: number, run: TimerR
 
 function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: TimerRunner): void {
   const { cluster, executor, replies, state } = dependencies;
-  const heapLength = state.timers.find(timerId)?.heapLength ?? 0;
+  const heapBytes = state.timers.find(timerId)?.heapBytes ?? 0;
   const timer = state.timers.delete(timerId);
   if (timer === undefined) {
     return;
   }
   const execution = run(timer[0], timer[1]);
   if (execution.outcome.code === 'DISK_FULL') {
-    state.timers.set(timerId, timer, heapLength);
+    state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
   } else if (execution.waitsForRoom) {
     // It does not wait in the queue, where one full topic would hold up all timers.
     const deadline = deadlineOf(cluster, executor.nowMs + ROOM_WAIT_MS + state.timers.size);
-    state.timers.set(timerId, timer, heapLength);
+    state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));
   } else {
     replies.requireSuccess(execution, `the timer ${timer[0]} is dropped`);

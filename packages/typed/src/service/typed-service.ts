@@ -29,11 +29,11 @@ const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
 /** The default reserve of a node. It stands in if there is none, or if this container has not got that setting. */
-const USUAL_RESERVE_LENGTH = 640 * 1024 ** 2;
+const USUAL_RESERVE_BYTES = 640 * 1024 ** 2;
 /** The header of a list, and the longer `oldestPendingId` that a client may put into its first command. */
 const LIST_SLACK_LENGTH = 192;
 
-const reserveSetting = settingsTable({ storageReserveLength: directorySettings.rows.storageReserveLength });
+const reserveSetting = settingsTable({ storageReserveBytes: directorySettings.rows.storageReserveBytes });
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
@@ -159,15 +159,15 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
 function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: SupportedLevels): void {
   const { host, files } = cluster.aeron.platform;
   const { config, environment, properties } = cluster.context;
-  const { storageReserveLength } = resolveSettings(reserveSetting, { environment, properties });
+  const { storageReserveBytes } = resolveSettings(reserveSetting, { environment, properties });
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
   const first = {
     version: rules.version,
     schemaHash: schemaHashOf(rules),
     secret: secret.join(''),
-    heapLength: host.heapLength,
-    diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
-    reserveLength: storageReserveLength || USUAL_RESERVE_LENGTH,
+    heapBytes: host.heapBytes,
+    diskBytes: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
+    reserveBytes: storageReserveBytes || USUAL_RESERVE_BYTES,
     featureLevel: supportedLevels.newestLevel,
   };
   cluster.offerOwn(encode(firstVersionFields(first)));

@@ -57,9 +57,9 @@ export class Upgrades {
       scalars.featureLevel = first.featureLevel;
       const rules = requireRules(this.#newest, version, schemaHash, cluster.logPosition);
       scalars.memberSecret = secret;
-      scalars.heapLength = first.heapLength;
-      scalars.diskLength = first.diskLength;
-      scalars.reserveLength = first.reserveLength;
+      scalars.heapBytes = first.heapBytes;
+      scalars.diskBytes = first.diskBytes;
+      scalars.reserveBytes = first.reserveBytes;
       tables.declare(rules.tables);
       this.#begin(new Executor(this.#dependencies, rules), schemaHash);
       this.#listener.onSwitch(false);

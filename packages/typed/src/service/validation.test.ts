@@ -18,7 +18,7 @@ const closed = shop.allow('order', () => false);
 const FULL = { isDiskFull: true, length: 1000 - ENTRY_OVERHEAD_LENGTH };
 
 function start(definition: Definition = shop) {
-  const service = new TestService(definition, { reserveLength: 32 * 3000 });
+  const service = new TestService(definition, { reserveBytes: 32 * 3000 });
   const ann = service.connect('ann');
   ann.call(...valid('aeron.create'));
   ann.call(...valid('aeron.join'));
@@ -166,11 +166,11 @@ describe('at a full disk', () => {
 
   it('a caller has one quota of the reserve for its consumers, and one for its other calls, until a snapshot', () => {
     const { service, ann } = start();
-    const usage = () => service.requests.usage().reserveLogLength;
+    const usage = () => service.requests.usage().reserveLogBytes;
     const [take, deletion] = [messageFor(ann, 'aeron.take'), messageFor(ann, 'aeron.delete')];
     expect([passCountOf(ann, take), usage().used]).toEqual([20, 0]);
     expect([passCountOf(ann, take, FULL), usage()]).toEqual([3, { identity: 'ann', used: 3000, limit: 3000 }]);
-    expect(ann.validate(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogLength', 'not-logged'));
+    expect(ann.validate(take, FULL)).toMatchObject(refused('DISK_FULL', 'name=reserveLogBytes', 'not-logged'));
     expect([passCountOf(ann, deletion, FULL), passCountOf(ann, ann.hello(), FULL)]).toEqual([3, 0]);
     service.requests.validation.onSnapshot();
     expect([usage().used, passCountOf(ann, deletion, FULL), usage().used]).toEqual([0, 3, 3000]);

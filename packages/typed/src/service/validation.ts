@@ -117,7 +117,7 @@ export class Validation {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
     // At a full disk, a list that passes is validated again call by call, and only then takes from the reserve.
-    const reserveLength = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
+    const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, verdict } of this.#verdictsOf(session, message)) {
       if (verdict.kind === 'query') {
@@ -125,7 +125,7 @@ export class Validation {
       } else if (verdict.kind === 'answered' || (verdict.kind === 'tolerated' && !this.#tolerates(session, length))) {
         answers.push({ id, outcome: verdict.outcome });
       } else {
-        const outcome = isDiskFull ? this.#refusalAtFullDisk(session, request, verdict, reserveLength) : undefined;
+        const outcome = isDiskFull ? this.#refusalAtFullDisk(session, request, verdict, reserveBytes) : undefined;
         if (outcome === undefined) {
           return true;
         }
@@ -229,7 +229,7 @@ export class Validation {
     const quotas = row?.right === 'consume' ? this.#reserveLog.consuming : this.#reserveLog.other;
     const usage = quotas.usageOf(identityOf(session), this.#reserveLimit);
     if (usage.used >= usage.limit) {
-      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${usageText('reserveLogLength', usage)}`));
+      return notLogged(failure('DISK_FULL', `the disks are nearly full: ${usageText('reserveLogBytes', usage)}`));
     }
     quotas.add(identityOf(session), length);
     return undefined;
@@ -245,7 +245,7 @@ export class Validation {
   }
 
   get #reserveLimit(): number {
-    return Math.floor(RESERVE_FRACTION * this.#dependencies.state.scalars.reserveLength);
+    return Math.floor(RESERVE_FRACTION * this.#dependencies.state.scalars.reserveBytes);
   }
 
   #tolerates(session: ClientSession, length: number): boolean {

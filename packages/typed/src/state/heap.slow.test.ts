@@ -63,7 +63,7 @@ function usage(): NodeJS.MemoryUsage {
 /** @param add runs one command. @returns the real memory for each byte that is counted. */
 function ratioOf(add: (executor: Executor, state: ServiceState, index: number) => number): number {
   const state = new ServiceState(memoryFiles());
-  state.scalars.heapLength = 2 ** 32;
+  state.scalars.heapBytes = 2 ** 32;
   const replies = { request() {} } as never;
   const executor = new Executor({ cluster: { time: 0 } as Cluster, state, replies }, rules);
   const before = usage();
@@ -89,7 +89,7 @@ it.each([...Object.keys(SHAPES).map((shape) => [shape, 'row']), ...KEPT_SHAPES.m
   (shape, name) => {
     const ratio = ratioOf((executor, state, index) => {
       executor.apply('commands', name, inputOf(shape, index));
-      return state.tableMemoryUsed;
+      return state.tableMemoryUsedBytes;
     });
     expect(ratio).toBeLessThan(2);
   },
@@ -126,10 +126,10 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
     keys.add({ owner: '' }, keyOf(index), { outcome, callHash: index, timeMs: 1.7e12 + index });
   }
   const after = usage();
-  const heapLength = after.heapUsed - before.heapUsed;
-  const length = heapLength + after.external - before.external;
+  const heapBytes = after.heapUsed - before.heapUsed;
+  const length = heapBytes + after.external - before.external;
   expect(length).toBeLessThan(150 * 1024 ** 2);
-  expect(heapLength).toBeLessThan(length / 6);
+  expect(heapBytes).toBeLessThan(length / 6);
   expect(length).toBeLessThan(1.25 * keys.quotas.usage(1).used);
   expect([0, 500_000, 999_999, -1].map((index) => keys.get({ owner: '' }, keyOf(index))?.callHash)).toEqual([
     0,
@@ -155,7 +155,7 @@ it('clients that once had many answers take less than twice what is counted', ()
 it('an excerpt of a long input does not keep that input alive', () => {
   const ratio = ratioOf((executor, state, index) => {
     executor.apply('commands', 'excerpt', received(`${index}`.padEnd(4000, 'x')));
-    return state.tableMemoryUsed;
+    return state.tableMemoryUsedBytes;
   });
   expect(ratio).toBeLessThan(2);
 });

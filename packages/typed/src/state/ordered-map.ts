@@ -32,7 +32,7 @@ export interface Entry<Key = TableKey, Value = unknown> {
   /** Rises with each new key. */
   readonly order: number;
   /** What the entry takes in the heap, if its map counts that. */
-  readonly heapLength: number;
+  readonly heapBytes: number;
 }
 
 /** An entry, or a place between entries. Of a place, only the first `fieldCount` fields count. */
@@ -137,7 +137,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   /** Whoever adds an index must fill it. */
   readonly indexes = new Map<string, Index>();
   /** The sum for all entries. */
-  heapLength = 0;
+  heapBytes = 0;
   #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
   #byOrder = new Index(BY_ORDER);
   #nextOrder = 0;
@@ -154,8 +154,8 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return this.#byKey.get(treeKey(key))?.value;
   }
 
-  set(key: Key, value: Value, heapLength = 0): void {
-    this.replace(...this.changeOf(key, value, heapLength));
+  set(key: Key, value: Value, heapBytes = 0): void {
+    this.replace(...this.changeOf(key, value, heapBytes));
   }
 
   /** @returns the value that was there. */
@@ -169,15 +169,15 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   changeOf(
     key: Key,
     value: Value,
-    heapLength: number,
+    heapBytes: number,
   ): [before: Entry<Key, Value> | undefined, after: Entry<Key, Value>] {
     const before = this.find(key);
-    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++, heapLength }];
+    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++, heapBytes }];
   }
 
   /** Both entries have the same key. The opposite call undoes it, even if it has changed only some of the trees. */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
-    this.heapLength += (after?.heapLength ?? 0) - (before?.heapLength ?? 0);
+    this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     if (after !== undefined) {
       this.#byKey.set(treeKey(after.key), after);
     } else if (before !== undefined) {
@@ -202,7 +202,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     const copy = new OrderedMap<Key, Value>();
     copy.#byKey = this.#byKey.clone();
     copy.#byOrder = this.#byOrder.copy();
-    copy.heapLength = this.heapLength;
+    copy.heapBytes = this.heapBytes;
     copy.#nextOrder = this.#nextOrder;
     for (const [name, index] of this.indexes) {
       copy.indexes.set(name, index.copy());

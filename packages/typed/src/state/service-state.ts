@@ -61,9 +61,9 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
   failedVersion: 'failedVersion',
   memberSecret: 'memberSecret',
   resultHash: 'resultHash',
-  heapLength: 'heapLength',
-  diskLength: 'diskLength',
-  reserveLength: 'reserveLength',
+  heapBytes: 'heapBytes',
+  diskBytes: 'diskBytes',
+  reserveBytes: 'reserveBytes',
   operatorLimits: ['operatorLimits', 'keys are data'],
   diskLevel: 'diskLevel',
   lastClientId: 'lastClientId',
@@ -93,9 +93,9 @@ export class ServiceState {
      * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
      */
     resultHash: 0,
-    heapLength: 0,
-    diskLength: 0,
-    reserveLength: 0,
+    heapBytes: 0,
+    diskBytes: 0,
+    reserveBytes: 0,
     operatorLimits: {} as LimitInfo['operatorLimits'],
     /** As the leader of this term has logged it. */
     diskLevel: DISK_OK as DiskLevel,
@@ -166,15 +166,15 @@ export class ServiceState {
   }
 
   /** What rows and timers take in the heap. */
-  get tableMemoryUsed(): number {
-    return this.tables.heapLength + this.timers.heapLength;
+  get tableMemoryUsedBytes(): number {
+    return this.tables.heapBytes + this.timers.heapBytes;
   }
 
   usage(rules: RulesInForce) {
     const { limits } = rules;
     return {
-      tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
-      answerMemoryLength: this.clients.quotas.usage(limits.answerMemoryLength),
+      tableMemoryBytes: { identity: undefined, used: this.tableMemoryUsedBytes, limit: limits.tableMemoryBytes },
+      answerMemoryBytes: this.clients.quotas.usage(limits.answerMemoryBytes),
       ...topicUsage(this, rules),
     };
   }
@@ -202,7 +202,7 @@ export class ServiceState {
         return (timerId, [name, given]: StoredTimer) => {
           // The copy also detaches bytes from the chunk of the snapshot.
           const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
-          this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapLength);
+          this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapBytes);
         };
       case 'postponedTimers':
         return (_index, timerId) => this.postponedTimers.add(timerId);
@@ -352,7 +352,7 @@ class RegisteredClients {
    * Forgets the longest silent clients: those of anybody that has gone while room is short, then those of this
    * identity.
    */
-  trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
+  trim(identity: string, nowMs: number, { answerMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
     if (quotas.isFull(identity, limit)) {
       this.#forgetWhile(this.#clients.keys(), ({ timeMs }) => quotas.isCrowded(limit) && timeMs < nowMs - keyTtlMs);

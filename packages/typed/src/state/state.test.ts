@@ -26,7 +26,7 @@ type Indexes = { both: readonly [number, number] };
 const rules = nextRules(NO_RULES, {
   version: 1,
   state: { rows: table<Row>().index('both', ['a', '-b']) },
-  limits: { keyMemoryLength: 3000 },
+  limits: { keyMemoryBytes: 3000 },
 });
 const { limits } = rules;
 const bytesOf = (outcome: Outcome) => storable(packed({ outcome, length: 0 })).slice();
@@ -68,7 +68,7 @@ function publish({ topics }: ServiceState, count: number): void {
     topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
     const deliveries = new Deliveries(0, 1);
     const row = deliveries.add(0, 7, 9, false);
-    const credit = { concurrency: 1, aheadCount: 0, runLength: 1, maxLength: 100, leaseMs: 500, clockMs: 4 };
+    const credit = { concurrency: 1, aheadCount: 0, runLength: 1, maxBytes: 100, leaseMs: 500, clockMs: 4 };
     deliveries.lineUp(row);
     deliveries.put(row, 1, 1);
     [1, 2].forEach((offset) => void deliveries.lineUp(deliveries.add(offset, 7, 9, false)));
@@ -269,7 +269,7 @@ describe('a snapshot', () => {
     expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
     expect(valuesOf(loaded)).toEqual([...Array(101).keys()]);
-    const inForce = { ...rules, anonymousDiskLength: 1 };
+    const inForce = { ...rules, anonymousDiskBytes: 1 };
     expect(loaded.usage(inForce)).toEqual(filled().usage(inForce));
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
@@ -325,7 +325,7 @@ describe('a snapshot', () => {
 
 it('a client keeps only the answers that it may lack, and no other identity can push it out', () => {
   const { clients } = newState();
-  const small = { ...limits, answerMemoryLength: 20_000 };
+  const small = { ...limits, answerMemoryBytes: 20_000 };
   clients.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
     clients.store(
@@ -362,7 +362,7 @@ it('a sweep drops the keys that have been due for longest, wherever their caller
 
 it('identities that have gone leave room for new ones', () => {
   const { clients, keys } = newState();
-  const scaled = { ...NO_RULES.limits, keyMemoryLength: 40_000, answerMemoryLength: 40_000 };
+  const scaled = { ...NO_RULES.limits, keyMemoryBytes: 40_000, answerMemoryBytes: 40_000 };
   const admitted = Array.from({ length: 200 }, (_, id) => {
     const [identity, timeMs] = [`user ${id}`, 60_000 * id];
     clients.add(id, identity, 42, timeMs);
@@ -379,10 +379,10 @@ it('identities that have gone leave room for new ones', () => {
 });
 
 it('the default limits carry 10,000 keys a second for good, each for two minutes', () => {
-  const { keyMemoryLength, keyTtlMs } = NO_RULES.limits;
+  const { keyMemoryBytes, keyTtlMs } = NO_RULES.limits;
   const { keys } = newState();
   // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.
-  const scaled = { ...NO_RULES.limits, keyMemoryLength: keyMemoryLength / 100 };
+  const scaled = { ...NO_RULES.limits, keyMemoryBytes: keyMemoryBytes / 100 };
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
   for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 10) {
     if (makesRoom(keys, '', timeMs, scaled)) {

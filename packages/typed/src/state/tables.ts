@@ -32,7 +32,7 @@ export class TableStore {
   /** The hash of all changes since `begin`. */
   hash = 0;
   /** What all rows take in the heap. */
-  heapLength = 0;
+  heapBytes = 0;
   readonly #tables = new Map<string, ManagedTable>();
   /** The end of the undo log. */
   #lastChange: Change | undefined;
@@ -51,7 +51,7 @@ export class TableStore {
   /** Later changes of either store do not show in the other. */
   copy(): TableStore {
     const copy = new TableStore(this.work);
-    copy.heapLength = this.heapLength;
+    copy.heapBytes = this.heapBytes;
     for (const [name, { rows }] of this.#tables) {
       copy.#tables.set(name, new ManagedTable(copy, name, rows.copy()));
     }
@@ -113,7 +113,7 @@ export class TableStore {
     }
     this.#lastChange = { rows, before, after, previous: this.#lastChange };
     this.hash = mix(this.hash, hash);
-    this.heapLength += (after?.heapLength ?? 0) - (before?.heapLength ?? 0);
+    this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     rows.replace(before, after);
   }
 
@@ -124,7 +124,7 @@ export class TableStore {
 
   rollBack(): void {
     for (let change = this.#lastChange; change !== undefined; change = change.previous) {
-      this.heapLength += (change.before?.heapLength ?? 0) - (change.after?.heapLength ?? 0);
+      this.heapBytes += (change.before?.heapBytes ?? 0) - (change.after?.heapBytes ?? 0);
       change.rows.replace(change.after, change.before);
     }
     this.commit();
@@ -174,15 +174,15 @@ class ManagedTable {
       throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
     }
     const storedKey = this.#beginChange(key);
-    const { hash: keyHash, heapLength: keyLength } = copier;
+    const { hash: keyHash, heapBytes: keyLength } = copier;
     const frozen = this.#frozenCopy(row);
     const hash = mix(mix(this.#nameHash, keyHash), copier.hash);
-    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
+    const heapBytes = ROW_LENGTH + keyLength + copier.heapBytes;
     this.#store.work.spend(workOfBytes(copier.length));
     for (const [name, index] of this.rows.indexes) {
       this.#requireUnique(name, index, storedKey, frozen);
     }
-    const change = this.rows.changeOf(storedKey, frozen, heapLength);
+    const change = this.rows.changeOf(storedKey, frozen, heapBytes);
     this.#store.change(this.rows, hash, change[0], change[1]);
   }
 
@@ -239,11 +239,11 @@ class ManagedTable {
   /** Adds a row of a snapshot. */
   load(key: TableKey, row: unknown): void {
     const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
-    const keyLength = copier.heapLength;
+    const keyLength = copier.heapBytes;
     const frozen = this.#frozenCopy(row);
-    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
-    this.rows.set(storedKey, frozen, heapLength);
-    this.#store.heapLength += heapLength;
+    const heapBytes = ROW_LENGTH + keyLength + copier.heapBytes;
+    this.rows.set(storedKey, frozen, heapBytes);
+    this.#store.heapBytes += heapBytes;
   }
 
   /** Adds an index in steps, unless the table has it. The rows must not change meanwhile. */

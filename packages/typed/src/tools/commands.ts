@@ -26,7 +26,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   'set-limit': {
     group: 'Operate a typed service',
     usage: '<name> <size-or-default>',
-    doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
+    doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryBytes 2g.',
     options: ['timeoutNs'],
     run: withMark(setServiceLimit),
   },

@@ -20,7 +20,7 @@ export const typedToolProgram: Program<typeof typedToolSettings> = {
   examples: [
     'aeron-typed /data/cluster inspect ./service.mjs calls --json',
     'aeron-typed /backups/votes compare ./next.mjs ./service.mjs',
-    'aeron-typed /data/cluster set-limit tableMemoryLength 2g',
+    'aeron-typed /data/cluster set-limit tableMemoryBytes 2g',
     'aeron-typed /data/cluster members',
   ],
   run: async (call) => {

@@ -15,13 +15,13 @@ const SHORT_TERM = 'term-length=64k';
 export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: readonly string[]): Promise<number> {
   const { signal } = call;
   return withService(call, 'setLimit', async (calls) => {
-    const { memoryLimits, diskLimits, tableMemoryUsed } = await setLimit(
+    const { memoryLimits, diskLimits, tableMemoryUsedBytes } = await setLimit(
       calls,
       name,
       size === 'default' ? null : size,
       { signal },
     );
-    const limits = { ...memoryLimits, tableMemoryUsed, ...diskLimits };
+    const limits = { ...memoryLimits, tableMemoryUsedBytes, ...diskLimits };
     const { option } = neededHeap(memoryLimits);
     call.print(
       `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,

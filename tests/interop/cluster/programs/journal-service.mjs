@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // As counting-service.mjs, but the number is in a file. The snapshot has it too, for the Java CountingService.
-import { FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster';
+import { FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster';
 
-const BLOCK_LENGTH = FILE_BLOCK_HEADER_LENGTH + 1;
+const BLOCK_LENGTH = FILE_BLOCK_HEADER_BYTES + 1;
 
 export function createService() {
   let files;

@@ -17,14 +17,14 @@ it('a run goes on after a purge, copies only what is new, and each point restore
     expect(first.text).toContain('snapshotPosition=none');
     await writeAndPurge(site);
     const second = await vault.backUp();
-    expect((await vault.backUp()).addedLength).toBe(0);
+    expect((await vault.backUp()).addedBytes).toBe(0);
     await site.append('a', 500);
     await site.delete('a1');
     await site.cluster.snapshot();
     await site.append('a', 27);
     const reads = site.watch(site.leader, 'read');
     const last = await vault.backUp();
-    expect(last.addedLength).toBeLessThan(5000);
+    expect(last.addedBytes).toBeLessThan(5000);
     expect(reads.filter((name) => name === 'a.dat')).toHaveLength(1);
     expect(await vault.run('list-points')).toMatch(/^0 (point=\d time=.*\n {2}covers .*\n?){4}$/);
     for (const { pointId, lengths } of [first, second]) {
@@ -32,7 +32,7 @@ it('a run goes on after a purge, copies only what is new, and each point restore
     }
     expect(await vault.run('prune-points', { keepLast: 1, isDryRun: true })).toContain('ids=[1,2,3]');
     expect(await vault.run('prune-points', { keepLast: 1, keepWithinMs: '1d' })).toBe('0 kept points: count=4');
-    expect(await vault.run('prune-points', { keepWithinMs: 0 })).toMatch(/ids=\[1,2,3\] freedLength=7\d{4}\n/);
+    expect(await vault.run('prune-points', { keepWithinMs: 0 })).toMatch(/ids=\[1,2,3\] freedBytes=7\d{4}\n/);
     await vault.expectRestore({}, last.lengths);
   }));
 
@@ -106,12 +106,12 @@ it('a run finds the damage in the parts that it would share, and repairs the old
     expect(await vault.run('verify-backup')).toMatch(/^0 .*points=3/);
 
     vault.flip(filePart);
-    expect((await vault.backUp({ isQuick: true })).addedLength).toBe(0);
+    expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(0);
     expect(await vault.run(RESTORE)).toMatch(/checksum is wrong.*verify-backup/);
     expect(vault.host.disk.filesBelow('/new')).toEqual([]);
     expect(await vault.run('verify-backup')).toMatch(/^1 .*damagedPoints=\[1,2,3,4\]/s);
     expect(await vault.run('list-points')).toContain('DAMAGED');
-    expect((await vault.backUp({ isQuick: true })).addedLength).toBe(7000);
+    expect((await vault.backUp({ isQuick: true })).addedBytes).toBe(7000);
 
     vault.flip('points/00000005.point');
     expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');

@@ -37,7 +37,7 @@ export class Vault {
     const text = await this.run('backup', options);
     expect(text).toMatch(/^0 .*backup is complete/s);
     const figure = (name: string): number => Number(new RegExp(` ${name}=(\\d+)`).exec(text)?.[1]);
-    return { text, pointId: figure('point'), addedLength: figure('addedLength'), lengths: new Map(this.site.lengths) };
+    return { text, pointId: figure('point'), addedBytes: figure('addedBytes'), lengths: new Map(this.site.lengths) };
   }
 
   flip(name: string | undefined): void {

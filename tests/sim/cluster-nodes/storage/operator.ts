@@ -29,7 +29,7 @@ export interface Point {
   readonly isEarly?: true;
   readonly model: TopicsModel;
   /** A disk on which the member ran well at that time. */
-  readonly diskLength: number;
+  readonly diskBytes: number;
 }
 
 export class Operator {
@@ -73,9 +73,9 @@ export class Operator {
       throw new Error(`a point lacks answered entries: answeredPosition=${answeredPosition}: ${result.text}`);
     }
     if (logPosition >= 0) {
-      const diskLength = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
+      const diskBytes = Math.max(usedBefore, usedLength()) + 2 * RESERVE_LENGTH;
       const [id, snapshotPosition] = [figureOf('point', line), figureOf('snapshotPosition', line)];
-      this.points.push({ id, snapshotPosition, logPosition, model: site.model.at(logPosition), diskLength });
+      this.points.push({ id, snapshotPosition, logPosition, model: site.model.at(logPosition), diskBytes });
     }
     return result;
   }
@@ -127,7 +127,7 @@ export class Operator {
     site.cluster.permitLoss();
     for (const node of nodes) {
       node.wipeDisk();
-      volumeOf(node).capacity = point.diskLength;
+      volumeOf(node).capacity = point.diskBytes;
       const words = [this.#mountBackup(node), 'restore', CLUSTER_DIRECTORY, '/data/archive', ...addresses];
       const { isDone, text } = await this.#clusterTool(node.host.name, words, options);
       if (!isDone) {

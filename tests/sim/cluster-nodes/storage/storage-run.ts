@@ -49,7 +49,7 @@ const CRASH_COUNT = 3;
 const CRASH_DISTANCE_MS = 45_000;
 const PROPERTIES = {
   'aeron.archive.low.storage.space.threshold': String(UNIT_LENGTH),
-  'aeron.cluster.snapshot.log.length': String(UNIT_LENGTH),
+  'aeron.cluster.snapshot.log.bytes': String(UNIT_LENGTH),
   'aeron.cluster.retention.snapshots': '2',
   'aeron.cluster.retention.interval': '200ms',
   'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
@@ -120,7 +120,7 @@ async function runPlan(site: Site, plan: StoragePlan, connect: () => Promise<Cli
   }
   await site.reconnect();
   // Otherwise their quota would stop the dead letters before the disk does.
-  await site.client.setLimit('deadLetterDiskLength', '1g');
+  await site.client.setLimit('deadLetterDiskBytes', '1g');
   await site.create('orders');
   await site.create('churn', '1m');
   await acknowledgeOrders(site);

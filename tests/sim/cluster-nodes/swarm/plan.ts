@@ -133,7 +133,7 @@ function chooseSettings(random: SeededRandom): Plan['properties'] {
   return {
     ...(random.chance(0.3) && { [SYNC_LEVEL]: random.pick(['0', '0', '0', '2']) }),
     ...(random.chance(0.3) && { 'aeron.cluster.timer.service.supplier': random.pick(['wheel', 'heap']) }),
-    ...(random.chance(0.2) && { 'aeron.cluster.snapshot.log.length': '256k' }),
+    ...(random.chance(0.2) && { 'aeron.cluster.snapshot.log.bytes': '256k' }),
     ...(random.chance(0.5) && {
       [RETENTION]: random.pick(['1', '1', '2']),
       [RETENTION_INTERVAL]: '200ms',

@@ -50,7 +50,7 @@ export function chooseTopicsPlan(seed: number): TopicsPlan {
     deadlineMs: random.pick([1500, 4000]),
     properties: {
       ...(random.chance(0.7) && { [RETENTION]: random.pick(['1', '2']), 'aeron.cluster.retention.interval': '200ms' }),
-      ...(random.chance(0.4) && { 'aeron.cluster.snapshot.log.length': '256k' }),
+      ...(random.chance(0.4) && { 'aeron.cluster.snapshot.log.bytes': '256k' }),
       ...(random.chance(0.5) && {
         'aeron.cluster.leader.heartbeat.timeout': '2s',
         'aeron.cluster.startup.canvass.timeout': '4s',

@@ -60,7 +60,7 @@ export const retentionResult = message(
   RECORDING,
   {
     newStartPosition: i64.at(24).about('-1: the whole recording.'),
-    length: i64.at(32).about('Recorded bytes beyond the limits.'),
+    deletedBytes: i64.at(32).about('Recorded bytes beyond the limits.'),
     isDeleted: boolean32.at(40),
   },
   { doc: 'The part of a recording that is beyond the limits of a RetentionRequest.' },

@@ -61,7 +61,7 @@ export const memberResponse = message(
     targetId: i32.at(16).about('The member that a request was about, if it is done, or -1.'),
     states: group({
       silentMs: i64.at(0).about('-1: the leader has never heard the member.'),
-      behindLength: i64.at(8).about('-1: unknown.'),
+      behindBytes: i64.at(8).about('-1: unknown.'),
       id: i32.at(16),
       isLeader: boolean32.at(20),
       isReachable: boolean32.at(24),

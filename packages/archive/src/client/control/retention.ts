@@ -25,7 +25,7 @@ export interface RetentionResult {
   /** The position at which the part ends. Undefined if it is the whole recording. */
   readonly newStartPosition: number | undefined;
   /** Recorded bytes in the part. */
-  readonly length: number;
+  readonly deletedBytes: number;
   /** False in a dry run, and if a replay or another deletion still uses the recording. */
   readonly isDeleted: boolean;
 }
@@ -61,11 +61,11 @@ export function retentionFields(
 }
 
 export function retentionResultOf(message: RetentionResultFlyweight): RetentionResult {
-  const { recordingId, newStartPosition, length, isDeleted } = message;
+  const { recordingId, newStartPosition, deletedBytes, isDeleted } = message;
   return {
     recordingId,
     newStartPosition: newStartPosition === NULL_VALUE ? undefined : newStartPosition,
-    length,
+    deletedBytes,
     isDeleted,
   };
 }

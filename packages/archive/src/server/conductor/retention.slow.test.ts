@@ -112,11 +112,11 @@ describe('applyRetention', () => {
     const { stage, client, segmentNames, archive, stopPosition } = await connect();
     await recordStream(stage, client, { messageCount: MESSAGES / 2, streamId: 7 });
     const limits = { maxBytes: SEGMENT_LENGTH, streamId: 7 };
-    const part = { recordingId: 1, newStartPosition: SEGMENT_LENGTH, length: SEGMENT_LENGTH };
+    const part = { recordingId: 1, newStartPosition: SEGMENT_LENGTH, deletedBytes: SEGMENT_LENGTH };
     const dryRuns = [limits, { maxCount: 1 }].map((each) => archive.applyRetention({ ...each, dryRun: true }));
     expect(await stage.settle(Promise.all(dryRuns))).toEqual([
       [{ ...part, isDeleted: false }],
-      [{ recordingId: 0, newStartPosition: undefined, length: stopPosition, isDeleted: false }],
+      [{ recordingId: 0, newStartPosition: undefined, deletedBytes: stopPosition, isDeleted: false }],
     ]);
     expect(await stage.settle(archive.applyRetention(limits))).toEqual([{ ...part, isDeleted: true }]);
     await stage.until(() => segmentNames().length === 2);

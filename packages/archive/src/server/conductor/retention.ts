@@ -277,7 +277,7 @@ class RequestedRetention implements Session {
 
   #trySend({ recordingId, newStartPosition = NULL_VALUE, deletedBytes, isDeleted }: RetentionOutcome): boolean {
     const { session, correlationId } = this.#request;
-    const fields = { correlationId, recordingId, newStartPosition, length: deletedBytes, isDeleted };
+    const fields = { correlationId, recordingId, newStartPosition, deletedBytes, isDeleted };
     return session.responses.tryDescriptor(
       (buffer, controlSessionId) =>
         result.wrapAndApplyHeader(buffer, 0).set({ controlSessionId, ...fields }).encodedLength,

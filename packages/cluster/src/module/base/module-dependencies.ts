@@ -40,7 +40,7 @@ export interface ModuleDependencies {
 }
 
 /** The free bytes for the archive or for the files of the services, whichever are fewer. */
-export function usableLengthOf({ config, platform: { files } }: ModuleDependencies): number {
+export function usableBytesOf({ config, platform: { files } }: ModuleDependencies): number {
   const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
   return Math.min(
     files.usableSpace(config.storageDirectoryName ?? config.clusterDirectoryName),

@@ -164,7 +164,7 @@ export class Maintenance {
       if (result.awaitedMemberIds.length === 0) {
         this.#purgedSnapshotCount = snapshotCount;
       }
-      if (result.deletedSnapshotPositions.length > 0 || result.deletedLogLength > 0) {
+      if (result.deletedSnapshotPositions.length > 0 || result.deletedLogBytes > 0) {
         notice(`retention ${purgeLines(result, false).join('; ')}`);
       }
     };

@@ -336,7 +336,7 @@ export class MemberChanges {
         isReachable,
         isInStep,
         silentMs: isCurrent ? silentMs : NULL_VALUE,
-        behindLength:
+        behindBytes:
           role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
       };
     });

@@ -30,7 +30,7 @@ export interface PurgeResult {
   /** Log positions of the snapshot sets that stay. */
   readonly keptSnapshotPositions: readonly number[];
   /** Bytes deleted from the start of the log. Only whole segment files are deleted. */
-  readonly deletedLogLength: number;
+  readonly deletedLogBytes: number;
   /** The position at which the log begins afterwards. */
   readonly logStartPosition: number;
   /** Members for which more of the log stays. They are catching up, or can't install a snapshot. */
@@ -86,7 +86,7 @@ export function* purge(
   return {
     deletedSnapshotPositions: [...new Set(old.map(({ logPosition }) => logPosition))],
     keptSnapshotPositions: plan.keptPositions,
-    deletedLogLength: newStartPosition - log.startPosition,
+    deletedLogBytes: newStartPosition - log.startPosition,
     logStartPosition: newStartPosition,
     awaitedMemberIds: keepsLog
       ? silentIds
@@ -100,7 +100,7 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
     `count=${positions.length} logPositions=[${positions.slice(0, LISTED_MAX)}${positions.length > LISTED_MAX ? ',...' : ''}]`;
   return [
     `${verb} snapshot sets: ${sets(result.deletedSnapshotPositions)}`,
-    `${verb} log: length=${result.deletedLogLength} newStartPosition=${result.logStartPosition}`,
+    `${verb} log: length=${result.deletedLogBytes} newStartPosition=${result.logStartPosition}`,
     `kept snapshot sets: ${sets(result.keptSnapshotPositions)}`,
     ...result.awaitedMemberIds.map((id) => `kept log for member ${id}: it is catching up, or can't install a snapshot`),
   ];

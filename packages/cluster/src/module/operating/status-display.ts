@@ -85,13 +85,13 @@ export class StatusDisplay {
   }
 
   #showCatchup(): void {
-    const { catchupDistance, catchupLength } = this.#dependencies.counters;
+    const { catchupDistance, catchupBytes } = this.#dependencies.counters;
     const { electionState, recordedPosition, leaderPosition } = this.#view;
     if (leaderPosition !== undefined) {
       catchupDistance.set(Math.max(0, leaderPosition - recordedPosition));
     }
     if (this.#catchupPosition !== undefined && recordedPosition > this.#catchupPosition) {
-      catchupLength.getAndAdd(recordedPosition - this.#catchupPosition);
+      catchupBytes.getAndAdd(recordedPosition - this.#catchupPosition);
     }
     this.#catchupPosition = electionState.startsWith('FOLLOWER') ? recordedPosition : undefined;
   }

@@ -8,7 +8,7 @@ const nothing = (): void => undefined;
 function snapshotCountFor(memberId: number): number {
   let count = 0;
   const dependencies = {
-    config: { storageReserveLength: 0, retentionSnapshotCount: 2 },
+    config: { storageReserveBytes: 0, retentionSnapshotCount: 2 },
     counters: { clusterDiskLevel: { label: '', set: nothing, updateLabel: nothing } },
     readiness: { clear: nothing },
     membership: { memberId: 0 },

@@ -17,7 +17,7 @@ import {
 } from '../../consensus/disk-levels.ts';
 import type { DiskQuery } from '../../consensus/messages.ts';
 import { LOW_MEMBERS_MARK } from '../../status/readiness.ts';
-import { usableLengthOf } from '../base/module-dependencies.ts';
+import { usableBytesOf } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
@@ -59,7 +59,7 @@ export class StorageReserve {
   readonly #label: string;
   /** When each member has last said in a recovery probe that it lacks room. */
   readonly #reportedNsById = new Map<number, number>();
-  #usableLength = Number.POSITIVE_INFINITY;
+  #usableBytes = Number.POSITIVE_INFINITY;
   #loggedLevel: DiskLevel = DISK_OK;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #wantsSnapshot = false;
@@ -75,7 +75,7 @@ export class StorageReserve {
     if (nowNs < this.#checkAtNs) {
       return;
     }
-    if (this.#dependencies.config.storageReserveLength > 0) {
+    if (this.#dependencies.config.storageReserveBytes > 0) {
       this.#measure();
     }
     if (this.#parts.view.isAppending) {
@@ -110,7 +110,7 @@ export class StorageReserve {
     const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;
     const disks = [{ memberId: membership.memberId, level: this.ownLevel }, ...view.followerDisks];
-    const isOwnUrgent = this.#usableLength < LEADER_FRACTION * config.storageReserveLength;
+    const isOwnUrgent = this.#usableBytes < LEADER_FRACTION * config.storageReserveBytes;
     const ofMajority = majorityLevelOf(disks, view.voters.quorum) ?? Math.max(this.clusterLevel, this.ownLevel);
     const level = Math.max(ofMajority, isOwnUrgent ? this.ownLevel : DISK_OK) as DiskLevel;
     const isShut = level !== DISK_OK && !admission.validatesCalls();
@@ -120,7 +120,7 @@ export class StorageReserve {
     admission.isDiskFull = this.#loggedLevel !== DISK_OK;
     if (isShut) {
       const problem = 'the cluster takes no messages while members have less free disk space than';
-      readiness.report(SUBJECT, `${problem} aeron.cluster.storage.reserve: memberIds=${this.lowMemberIds}`);
+      readiness.report(SUBJECT, `${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`);
     } else {
       readiness.clear(SUBJECT);
     }
@@ -128,19 +128,19 @@ export class StorageReserve {
 
   #measure(): void {
     const { config, counters, onError, notice, membership } = this.#dependencies;
-    const usableLength = usableLengthOf(this.#dependencies);
-    const level = diskLevelOf(usableLength, config.storageReserveLength, this.ownLevel);
-    const isNear = usableLength < WARNING_FACTOR * config.storageReserveLength;
+    const usableBytes = usableBytesOf(this.#dependencies);
+    const level = diskLevelOf(usableBytes, config.storageReserveBytes, this.ownLevel);
+    const isNear = usableBytes < WARNING_FACTOR * config.storageReserveBytes;
     if (level > this.ownLevel || (isNear && !this.isNear)) {
       const problem = ['the disk is filling up', 'the disk is nearly full', 'the disk is full'][level];
-      const details = `usableSpace=${usableLength} aeron.cluster.storage.reserve=${config.storageReserveLength}`;
+      const details = `usableSpace=${usableBytes} aeron.cluster.storage.reserve.bytes=${config.storageReserveBytes}`;
       const category = level === DISK_OK ? 'WARN' : 'ERROR';
       onError(new AeronError('STORAGE_SPACE', `${problem}: memberId=${membership.memberId} ${details}`, { category }));
       this.#wantsSnapshot = true;
     } else if (level === DISK_OK && this.ownLevel !== DISK_OK) {
-      notice(`member ${membership.memberId} has disk space again: usableSpace=${usableLength}`);
+      notice(`member ${membership.memberId} has disk space again: usableSpace=${usableBytes}`);
     }
-    this.#usableLength = usableLength;
+    this.#usableBytes = usableBytes;
     this.ownLevel = level;
     this.isNear = isNear;
     counters.diskLevel.set(level);
@@ -205,7 +205,7 @@ export class StorageReserve {
     const isDue =
       this.#loggedLevel !== DISK_OK &&
       (view.commitPosition >
-        logPosition + SNAPSHOT_FRACTION * (config.storageReserveLength || Number.POSITIVE_INFINITY) ||
+        logPosition + SNAPSHOT_FRACTION * (config.storageReserveBytes || Number.POSITIVE_INFINITY) ||
         isLate);
     this.#wantsSnapshot &&= this.isNear || this.lowMemberIds.length > 0;
     if ((isDue || this.#wantsSnapshot) && config.retentionSnapshotCount > 0 && trySnapshot()) {

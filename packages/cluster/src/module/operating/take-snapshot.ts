@@ -155,8 +155,8 @@ export class SnapshotSchedule {
 
   poll(nowNs: number): void {
     const { clusterClock, config, recordingLog } = this.#dependencies;
-    const { snapshotLogLength, snapshotIntervalNs } = config;
-    if ((snapshotLogLength === 0 && snapshotIntervalNs === 0) || nowNs < this.#checkAtNs || !this.#view.isAppending) {
+    const { snapshotLogBytes, snapshotIntervalNs } = config;
+    if ((snapshotLogBytes === 0 && snapshotIntervalNs === 0) || nowNs < this.#checkAtNs || !this.#view.isAppending) {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
@@ -165,7 +165,7 @@ export class SnapshotSchedule {
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
     const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);
     const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
-    const isLong = snapshotLogLength > 0 && length >= snapshotLogLength;
+    const isLong = snapshotLogBytes > 0 && length >= snapshotLogBytes;
     const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
     if ((isLong || (isOld && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;

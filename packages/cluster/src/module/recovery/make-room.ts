@@ -11,7 +11,7 @@ import { AeronError, type Task, withOpenFile } from '@aeron/core/internal';
 import { DISK_LOW, DISK_OK, EXHAUSTED_FRACTION } from '../../consensus/disk-levels.ts';
 import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
-import { type ModuleDependencies, usableLengthOf } from '../base/module-dependencies.ts';
+import { type ModuleDependencies, usableBytesOf } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'room';
 /** The archive stores a pending deletion on the disk before it frees anything. */
@@ -38,8 +38,8 @@ export class RepairRoom {
     if (this.#tooLarge?.logPosition === logPosition) {
       return yield* this.makeForFiles(logPosition, this.#tooLarge.lists);
     }
-    const { storageReserveLength } = this.#disk.config;
-    if (storageReserveLength > 0 && usableLengthOf(this.#disk) < storageReserveLength) {
+    const { storageReserveBytes } = this.#disk.config;
+    if (storageReserveBytes > 0 && usableBytesOf(this.#disk) < storageReserveBytes) {
       this.#disk.counters.diskLevel.set(DISK_LOW);
       yield* this.#discardRecordings();
     }
@@ -59,28 +59,28 @@ export class RepairRoom {
   /** @returns whether these files fit. */
   *makeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
     const disk = this.#disk;
-    const { storageReserveLength } = disk.config;
+    const { storageReserveBytes } = disk.config;
     const missingLength = this.#missingLengthOf(lists);
-    if (usableLengthOf(disk) < missingLength + storageReserveLength && this.spareRecordingIds !== undefined) {
+    if (usableBytesOf(disk) < missingLength + storageReserveBytes && this.spareRecordingIds !== undefined) {
       yield* this.#discardRecordings();
       this.#deleteOtherFiles(lists);
     }
     // The others may be below their reserve too, and need this member to delete.
-    const neededLength = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveLength);
-    const fits = usableLengthOf(disk) >= neededLength;
+    const neededBytes = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveBytes);
+    const fits = usableBytesOf(disk) >= neededBytes;
     this.#tooLarge = fits ? undefined : { logPosition, lists };
-    this.#report(fits, neededLength);
+    this.#report(fits, neededBytes);
     return fits;
   }
 
-  #report(fits: boolean, neededLength: number): void {
+  #report(fits: boolean, neededBytes: number): void {
     const { counters, onError, readiness, membership } = this.#disk;
     counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
     if (fits) {
       readiness.clear(SUBJECT);
     } else if (!this.#isWaiting) {
       const problem = `the disk of member ${membership.memberId} has no room for the data of the cluster`;
-      const details = `neededLength=${neededLength} usableSpace=${usableLengthOf(this.#disk)}`;
+      const details = `neededBytes=${neededBytes} usableSpace=${usableBytesOf(this.#disk)}`;
       const advice = 'Delete data in the cluster, or give this member more space. It then goes on by itself';
       readiness.report(SUBJECT, problem);
       onError(new AeronError('STORAGE_SPACE', `${problem}: ${details}. ${advice}`));
@@ -109,7 +109,7 @@ export class RepairRoom {
     this.hasDiscarded = true;
     recordingLog.invalidate(({ type }) => type === 'SNAPSHOT');
     recordingLog.sync();
-    if (usableLengthOf(this.#disk) < DELETION_LENGTH) {
+    if (usableBytesOf(this.#disk) < DELETION_LENGTH) {
       this.#shortenLongestFile();
     }
     for (const recordingId of this.spareRecordingIds.toSorted((a, b) => b - a)) {
@@ -136,7 +136,7 @@ export class RepairRoom {
       .map((path) => ({ path, length: files.length(path) }))
       .sort((a, b) => b.length - a.length);
     if (longest !== undefined) {
-      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveLength);
+      const keptLength = longest.length - Math.ceil(DELETION_LENGTH + EXHAUSTED_FRACTION * config.storageReserveBytes);
       withOpenFile(files, longest.path, 'read-write', (file) => file.truncate(Math.max(0, keptLength)));
     }
   }

@@ -71,8 +71,8 @@ export class Ingress {
   open(isLeader: boolean): void {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
-    const each = config.peerMaxAssemblyLength;
-    const all = Math.max(aeron.platform.host.heapLength / 4, each + LONGEST_BUFFER_LENGTH);
+    const each = config.peerMaxAssemblyBytes;
+    const all = Math.max(aeron.platform.host.heapBytes / 4, each + LONGEST_BUFFER_LENGTH);
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),

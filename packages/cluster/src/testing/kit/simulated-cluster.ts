@@ -304,11 +304,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     );
   }
 
-  /** Drops the datagrams of more than `maxLength` bytes that this member sends, until `heal`: an MTU black hole. */
-  limitMtu(from: SimulatedNode, maxLength: number): void {
-    this.note(`long datagrams are lost: from=${from.host.name} maxLength=${maxLength}`);
+  /** Drops the datagrams of more than `maxBytes` bytes that this member sends, until `heal`: an MTU black hole. */
+  limitMtu(from: SimulatedNode, maxBytes: number): void {
+    this.note(`long datagrams are lost: from=${from.host.name} maxBytes=${maxBytes}`);
     this.world.network.filters.push(
-      ({ sourceAddress, content }) => content.length > maxLength && from.host.addresses.includes(sourceAddress),
+      ({ sourceAddress, content }) => content.length > maxBytes && from.host.addresses.includes(sourceAddress),
     );
   }
 

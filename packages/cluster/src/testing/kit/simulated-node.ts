@@ -223,10 +223,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /** Leaves only this many bytes free on the disk, until `freeDisk`. */
-  fillDisk(freeLength = 0): void {
-    this.#note(`has a full disk: freeLength=${freeLength}`);
+  fillDisk(freeBytes = 0): void {
+    this.#note(`has a full disk: freeBytes=${freeBytes}`);
     const volume = this.host.disk.volumeOf(DATA_DIRECTORY);
-    volume.capacity = volume.used + freeLength;
+    volume.capacity = volume.used + freeBytes;
   }
 
   /** Undoes `fillDisk`. */

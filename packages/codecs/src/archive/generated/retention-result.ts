@@ -23,7 +23,7 @@ export interface RetentionResultFields {
   readonly correlationId: number | bigint;
   readonly recordingId: number;
   readonly newStartPosition: number;
-  readonly length: number;
+  readonly deletedBytes: number;
   readonly isDeleted: boolean;
 }
 
@@ -103,11 +103,11 @@ export class RetentionResultFlyweight implements SbeFlyweight {
   }
 
   /** Recorded bytes beyond the limits. */
-  get length(): number {
+  get deletedBytes(): number {
     return this.buffer.getInt64Unaligned(this.offset + 32);
   }
 
-  set length(value: number) {
+  set deletedBytes(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 32, value);
   }
 
@@ -145,7 +145,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       recordingId: this.recordingId,
       newStartPosition: this.newStartPosition,
-      length: this.length,
+      deletedBytes: this.deletedBytes,
       isDeleted: this.isDeleted,
     };
   }
@@ -156,7 +156,7 @@ export class RetentionResultFlyweight implements SbeFlyweight {
     this.correlationId = values.correlationId;
     this.recordingId = values.recordingId;
     this.newStartPosition = values.newStartPosition;
-    this.length = values.length;
+    this.deletedBytes = values.deletedBytes;
     this.isDeleted = values.isDeleted;
     return this;
   }

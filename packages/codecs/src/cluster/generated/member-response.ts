@@ -27,7 +27,7 @@ const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(8);
 /** The fields of MemberResponseStates as a plain object. */
 export interface MemberResponseStatesFields {
   readonly silentMs: number;
-  readonly behindLength: number;
+  readonly behindBytes: number;
   readonly id: number;
   readonly isLeader: boolean;
   readonly isReachable: boolean;
@@ -134,11 +134,11 @@ export class MemberResponseStates {
   }
 
   /** -1: unknown. */
-  get behindLength(): number {
+  get behindBytes(): number {
     return this.buffer.getInt64Unaligned(this.offset + 8);
   }
 
-  set behindLength(value: number) {
+  set behindBytes(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
@@ -206,7 +206,7 @@ export class MemberResponseStates {
   toObject(): MemberResponseStatesFields {
     return {
       silentMs: this.silentMs,
-      behindLength: this.behindLength,
+      behindBytes: this.behindBytes,
       id: this.id,
       isLeader: this.isLeader,
       isReachable: this.isReachable,
@@ -219,7 +219,7 @@ export class MemberResponseStates {
   /** Sets all fields in the order of the schema. */
   set(values: MemberResponseStatesFields): this {
     this.silentMs = values.silentMs;
-    this.behindLength = values.behindLength;
+    this.behindBytes = values.behindBytes;
     this.id = values.id;
     this.isLeader = values.isLeader;
     this.isReachable = values.isReachable;

@@ -11,7 +11,7 @@ onLinux('heap and shared memory together fit the limit of a cgroup', () => {
   const { files, host } = nodePlatform();
   const unlimited = files.totalSpace('/proc');
   jest.spyOn(process, 'constrainedMemory').mockReturnValue(100 * MIB);
-  expect([host.heapLength, files.totalSpace('/dev/shm/missing')]).toEqual([50 * MIB, 40 * MIB]);
+  expect([host.heapBytes, files.totalSpace('/dev/shm/missing')]).toEqual([50 * MIB, 40 * MIB]);
   expect(files.usableSpace('/dev/shm')).toBeLessThanOrEqual(40 * MIB);
   expect(files.totalSpace('/proc')).toBe(unlimited);
 });

@@ -39,7 +39,7 @@ export class NodeHost implements Host {
 
   readonly bootId = bootId();
 
-  get heapLength(): number {
+  get heapBytes(): number {
     // V8's figure includes the young generation, which matters when the heap is small.
     const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
     const givenMiB = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);

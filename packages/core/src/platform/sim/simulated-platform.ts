@@ -101,7 +101,7 @@ export class SimulatedPlatform implements Platform {
       pageSize: SIMULATED_PAGE_SIZE,
       threadId: owner.pid,
       pidNamespace: 0,
-      heapLength: 4 * 1024 ** 3,
+      heapBytes: 4 * 1024 ** 3,
       bootId: `${owner.host.name}-boot-${owner.host.bootCount}`,
       isProcessAlive: (id) => owner.host.isProcessAlive(id),
       isOwnThread: (id) => id === owner.pid,

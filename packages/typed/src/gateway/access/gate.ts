@@ -85,7 +85,7 @@ export abstract class Visit implements Bearer {
   caller: string | undefined;
   protected readonly gate: Gate;
   readonly #line: Line;
-  #heldLength = 0;
+  #heldBytes = 0;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage) {
     this.gate = gate;
@@ -117,14 +117,14 @@ export abstract class Visit implements Bearer {
   hold(length: number): void {
     if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
       this.gate.buffers.add(this.caller, length);
-      this.#heldLength += length;
+      this.#heldBytes += length;
     }
   }
 
   /** Gives all back. Idempotent. */
   onClose(): void {
     this.hasEnded = true;
-    this.hold(-this.#heldLength);
+    this.hold(-this.#heldBytes);
     this.gate.tokens.release(this);
     this.gate.visits.delete(this);
     if (this.#line.requests.delete(this) && this.caller !== undefined) {

@@ -41,7 +41,7 @@ const REQUEST_TYPES: Partial<Record<BuiltInName, number>> = { status: STATUS, ac
 /** Only fields whose default can do no harm have one. */
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   after: '',
-  maxLength: BATCH_LENGTH,
+  maxBytes: BATCH_LENGTH,
   settings: {},
   fromId: 0,
   isSentBack: false,

@@ -105,8 +105,8 @@ export class EventStream implements Peer {
     const { topic, from, only } = this.#wanted;
     const place = this.#place;
     // The first read never waits, so a refusal still gets its status. It is short, because it is not shared.
-    const [reader, maxLength] = place === undefined ? [null, 0] : [1, READ_LENGTH];
-    const input = { topic, from: place ?? from, maxLength, only, reader, consumer: null, epoch: 0 };
+    const [reader, maxBytes] = place === undefined ? [null, 0] : [1, READ_LENGTH];
+    const input = { topic, from: place ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({
       type: QUERY,
       id: ++this.#readId,

@@ -158,7 +158,7 @@ const read = route({
     return wantedOf(topic, place, only);
   },
   async run(call, { topic, from, 'last-event-id': place = from, limit = MAX_PAGE_COUNT, wait = 0, only }) {
-    const input = { ...wantedOf(topic, place, only), maxLength: 0, reader: null, consumer: null, epoch: 0 };
+    const input = { ...wantedOf(topic, place, only), maxBytes: 0, reader: null, consumer: null, epoch: 0 };
     call.link.loopCount++;
     try {
       return pageOf(topic, await readPage(call, input, msOf(wait)), limit);
@@ -174,7 +174,7 @@ function wantedOf(topic: string, place: string, only: string | undefined): Wante
 
 async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<ReadResult> {
   const { link, signal } = call;
-  const readAt = (from: Read['from']): Read => ({ ...input, from, maxLength: link.readLength });
+  const readAt = (from: Read['from']): Read => ({ ...input, from, maxBytes: link.readLength });
   let result = await link.query('aeron.read', readAt(input.from), { signal });
   // One read passes over only so many events that the caller does not want, or may not see.
   if (result.runs.length === 0 && result.next.offset > result.start.offset) {
@@ -205,7 +205,7 @@ export const TOPIC_ROUTES = [
     parameters: { after: optional('query', TOPIC_NAME, 'The last name of the page before.') },
     result: { type: 'array', items: { type: 'object' } },
     run: ({ link, signal }, { after = '' }) =>
-      link.query('aeron.topics', { after, maxLength: link.batchLength }, { signal }),
+      link.query('aeron.topics', { after, maxBytes: link.batchLength }, { signal }),
   }),
   route({
     id: 'describeTopic',

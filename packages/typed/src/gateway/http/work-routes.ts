@@ -66,7 +66,7 @@ const LAST_TAKE = {
   concurrency: MAX_COUNT,
   aheadCount: 0,
   runLength: 1,
-  maxLength: 0,
+  maxBytes: 0,
   leaseMs: 1,
   clockMs: 0,
   done: [],
@@ -127,7 +127,7 @@ const take = route({
       link.command('aeron.join', { ...joining, from: start }),
     );
     const scope = scopeOf(call, worker);
-    const credit = { ...LAST_TAKE, isStopping: false, concurrency: limit, maxLength: link.batchLength, leaseMs };
+    const credit = { ...LAST_TAKE, isStopping: false, concurrency: limit, maxBytes: link.batchLength, leaseMs };
     let leased: Leased | undefined;
     try {
       await link.command('aeron.take', { ...worker, ...credit });

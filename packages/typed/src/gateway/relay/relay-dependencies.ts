@@ -43,7 +43,7 @@ export interface Upstream {
   readonly obstacle: string | undefined;
   readonly incarnationId: string | undefined;
   /** The longest message that `offer` takes, in bytes. */
-  readonly maxRequestLength: number;
+  readonly maxRequestBytes: number;
   /** Asks for the session of a connection. The listener gets `onOpened` or `onClosed`. */
   openSession(connectionId: number, caller: string): boolean;
   closeSession(connectionId: number): boolean;

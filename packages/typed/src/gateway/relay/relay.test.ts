@@ -14,7 +14,7 @@ function start() {
     obstacle: undefined as string | undefined,
     hasRoom: true,
     incarnationId: 'incarnation',
-    maxRequestLength: 100_000,
+    maxRequestBytes: 100_000,
     openSession: () => true,
     closeSession: () => true,
     offer: (sessionId: number, [first]: Uint8Array) => upstream.hasRoom && sent.push(`${sessionId}:${first}`) > 0,
@@ -125,8 +125,8 @@ it('bounds the memory of empty requests that wait', () => {
 });
 
 it('evicts from the caller that holds most, although another has the largest connection', () => {
-  const many = [3, 4, 5, 6].map((heldLength) => ({ caller: 'many', heldLength }));
-  const all = [{ caller: 'one', heldLength: 8 }, ...many];
+  const many = [3, 4, 5, 6].map((heldBytes) => ({ caller: 'many', heldBytes }));
+  const all = [{ caller: 'one', heldBytes: 8 }, ...many];
   expect(chooseEvicted(all, 26)).toEqual([]);
   expect(chooseEvicted(all, 16)).toEqual([many[3], many[2]]);
 });
@@ -135,7 +135,7 @@ it('a tail gives each record once, from any place and in answers of any length',
   const recordOf = (offset: number) =>
     encodeRecord({ key: undefined, id: undefined, headers: {}, value: Buffer.alloc(offset, offset), isPacked: false });
   const batchCounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1 });
-  const property = fc.property(batchCounts, fc.nat(), fc.nat(200), (counts, start, maxLength) => {
+  const property = fc.property(batchCounts, fc.nat(), fc.nat(200), (counts, start, maxBytes) => {
     const places: Place[] = [{ offset: 0, fingerprint: 0 }];
     const tail = new TopicTail({ offset: 0, fingerprint: 0 });
     for (const [fingerprint, count] of counts.entries()) {
@@ -146,11 +146,11 @@ it('a tail gives each record once, from any place and in answers of any length',
       tail.add({ runs, start: tail.end, next: { offset: offset + count, fingerprint } }, 0);
     }
     for (let place = places[start % places.length] as Place; place.offset < tail.end.offset; ) {
-      const { runs = [], next = place } = tail.read(place, maxLength) ?? {};
+      const { runs = [], next = place } = tail.read(place, maxBytes) ?? {};
       const expected = places.slice(place.offset, next.offset).map(({ offset }) => recordOf(offset));
       const records = Buffer.concat(runs.map((run) => run.records));
       expect([runs[0]?.offset, records, next]).toEqual([place.offset, Buffer.concat(expected), places[next.offset]]);
-      expect(expected.length === 1 || records.length <= maxLength).toBe(true);
+      expect(expected.length === 1 || records.length <= maxBytes).toBe(true);
       place = next;
     }
     tail.trim(Number.POSITIVE_INFINITY, 1);

@@ -112,7 +112,7 @@ export class Relay implements Entrance {
   }
 
   #onGrowth(connection: RelayedConnection, length: number): void {
-    if (connection.heldLength > MAX_CONNECTION_LENGTH) {
+    if (connection.heldBytes > MAX_CONNECTION_LENGTH) {
       this.#evict(connection);
     }
     this.#uncheckedLength += length;
@@ -125,8 +125,8 @@ export class Relay implements Entrance {
   }
 
   #evict(connection: RelayedConnection): void {
-    const { caller, heldLength } = connection;
-    const details = `caller=${JSON.stringify(caller)} heldLength=${heldLength}`;
+    const { caller, heldBytes } = connection;
+    const details = `caller=${JSON.stringify(caller)} heldBytes=${heldBytes}`;
     const text = `the gateway has closed a connection whose answers and requests took too much memory: ${details}`;
     connection.onClosed('LIMIT_REACHED', text);
     if (!this.#hasWarned) {
@@ -137,26 +137,26 @@ export class Relay implements Entrance {
 }
 
 /** The connections that must go for the rest to fit: each is the largest one of the caller that holds most by then. */
-export function chooseEvicted<Holder extends { readonly caller: string; readonly heldLength: number }>(
+export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
   maxLength: number,
 ): Holder[] {
-  let excess = connections.reduce((sum, { heldLength }) => sum + heldLength, -maxLength);
+  let excess = connections.reduce((sum, { heldBytes }) => sum + heldBytes, -maxLength);
   if (excess <= 0) {
     return [];
   }
   const sums = new Map<string, number>();
   const ranked = connections
-    .toSorted((a, b) => a.heldLength - b.heldLength)
+    .toSorted((a, b) => a.heldBytes - b.heldBytes)
     .map((connection) => {
-      const callerLength = (sums.get(connection.caller) ?? 0) + connection.heldLength;
+      const callerLength = (sums.get(connection.caller) ?? 0) + connection.heldBytes;
       sums.set(connection.caller, callerLength);
       return { connection, callerLength };
     });
   const evicted: Holder[] = [];
   for (const { connection } of ranked.sort((a, b) => b.callerLength - a.callerLength)) {
     if (excess > 0) {
-      excess -= connection.heldLength;
+      excess -= connection.heldBytes;
       evicted.push(connection);
     }
   }
@@ -182,7 +182,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   /** `ready`: the client has been told of a round, and has not begun it yet. */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
   #round = 0;
-  #maxRequestLength = 0;
+  #maxRequestBytes = 0;
   #isPaused = false;
   #leaderlessCount = 0;
   #silentCount = 0;
@@ -194,7 +194,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
     this.session = dependencies.sessions.open(caller, this);
   }
 
-  get heldLength(): number {
+  get heldBytes(): number {
     return this.#peer.bufferedLength + this.session.waitingLength;
   }
 
@@ -232,13 +232,13 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   }
 
   onOpened(isNewSession: boolean): void {
-    const { incarnationId = null, maxRequestLength: upstreamLength } = this.#dependencies.sessions.upstream;
-    const maxRequestLength = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
+    const { incarnationId = null, maxRequestBytes: upstreamLength } = this.#dependencies.sessions.upstream;
+    const maxRequestBytes = Math.min(upstreamLength, MAX_MESSAGE_LENGTH);
     this.#state = 'ready';
     this.#leaderlessCount = 0;
-    this.#maxRequestLength = maxRequestLength;
+    this.#maxRequestBytes = maxRequestBytes;
     this.#send(
-      encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, incarnationId, maxRequestLength }),
+      encodeControlFrame({ type: 'ready', round: ++this.#round, isNewSession, incarnationId, maxRequestBytes }),
     );
   }
 
@@ -277,8 +277,8 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   }
 
   #onRequest(message: Uint8Array, isQuery: boolean): void {
-    if (message.length > this.#maxRequestLength) {
-      const details = `length=${message.length} maxRequestLength=${this.#maxRequestLength}`;
+    if (message.length > this.#maxRequestBytes) {
+      const details = `length=${message.length} maxRequestBytes=${this.#maxRequestBytes}`;
       this.onClosed('INVALID_MESSAGE', `a request is too long for the cluster: ${details}`);
       return;
     }
@@ -320,9 +320,9 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
 
   #send(frame: Uint8Array): void {
     if (this.#state !== 'closed') {
-      const { heldLength } = this;
+      const { heldBytes } = this;
       this.#peer.send(frame);
-      this.#dependencies.onGrowth(this, this.heldLength - heldLength);
+      this.#dependencies.onGrowth(this, this.heldBytes - heldBytes);
       this.#regulate();
     }
   }

@@ -28,7 +28,7 @@ it.each([
   const answer = jest.fn();
   for (let index = 0; index < FOLLOWER_COUNT; index++) {
     const owner = { session: { line: {} } as Session, followers: new Map(), awaitsDrain: false, answer };
-    reads.tryAdd(owner, 1, 1, { topic: 'news', from: start, maxLength: 1, only: null });
+    reads.tryAdd(owner, 1, 1, { topic: 'news', from: start, maxBytes: 1, only: null });
     asked.pop()?.({ code: null, result: { start, end: start, audience: 1, isReadAlike: true } });
   }
   const result = { start, next, runs: [{ offset: 0, timeMs: 0, fingerprint: 1, records: new Uint8Array(length) }] };

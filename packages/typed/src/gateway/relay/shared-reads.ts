@@ -39,7 +39,7 @@ const BACKLOG_COUNT = 1000;
 /** After answers of this length in a row, the sockets of all other clients get a turn. */
 const TURN_LENGTH = 1024 ** 2;
 
-export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxLength' | 'only'> & { readonly from: Start };
+export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
 
 /** The connection of a follower. */
 export interface FollowerOwner {
@@ -165,16 +165,16 @@ export class SharedReads {
         return;
       } else {
         const sharingCount = Math.max(shared.followers.size, this.#countOf(follower.owner));
-        const maxLength = Math.min(follower.input.maxLength, readLengthFor(sharingCount));
-        const result = shared.tail.read(place, maxLength);
+        const maxBytes = Math.min(follower.input.maxBytes, readLengthFor(sharingCount));
+        const result = shared.tail.read(place, maxBytes);
         const backlogEndOffset = shared.tail.end.offset - BACKLOG_COUNT;
-        const hasRoom = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxLength <= ANSWERS_LENGTH;
+        const hasRoom = sharingCount * MAX_REQUESTS_PER_FOLLOWER * maxBytes <= ANSWERS_LENGTH;
         if (result !== undefined) {
           this.#deliver(follower, result);
         } else if (place.offset < backlogEndOffset && hasRoom) {
-          this.#readBacklog(follower, place, backlogEndOffset, maxLength);
+          this.#readBacklog(follower, place, backlogEndOffset, maxBytes);
         } else {
-          this.#readAlone(follower, place, maxLength);
+          this.#readAlone(follower, place, maxBytes);
         }
       }
     }
@@ -205,10 +205,10 @@ export class SharedReads {
   }
 
   /** Uses a reader on the leader, which goes on from its last answer. A single read then explains any surprise. */
-  #readBacklog(follower: Follower, from: Place, endOffset: number, maxLength: number): void {
+  #readBacklog(follower: Follower, from: Place, endOffset: number, maxBytes: number): void {
     const { owner, requestIds } = follower;
     const { topic, only } = follower.input;
-    const input = { topic, from, maxLength, only, reader: this.#sessions.newOwnId(), consumer: null, epoch: 0 };
+    const input = { topic, from, maxBytes, only, reader: this.#sessions.newOwnId(), consumer: null, epoch: 0 };
     const cancels: (() => void)[] = [];
     let place = from;
     const stop = (): void => {
@@ -237,7 +237,7 @@ export class SharedReads {
         askMore();
       } else {
         stop();
-        this.#readAlone(follower, place, maxLength);
+        this.#readAlone(follower, place, maxBytes);
       }
     };
     follower.cancelQuery = stop;
@@ -245,9 +245,9 @@ export class SharedReads {
     askMore();
   }
 
-  #readAlone(follower: Follower, from: Place, maxLength: number): void {
+  #readAlone(follower: Follower, from: Place, maxBytes: number): void {
     const { topic, only } = follower.input;
-    const input = { topic, from, maxLength, only, reader: null, consumer: null, epoch: 0 };
+    const input = { topic, from, maxBytes, only, reader: null, consumer: null, epoch: 0 };
     this.#askFor(follower, 'aeron.read', input, (fields) => {
       const result = READ_RESULT.unpack(fields);
       if (result.next.offset > from.offset) {
@@ -288,8 +288,8 @@ export class SharedReads {
     const sessions = this.#sessions;
     shared.reader ??= { id: sessions.newOwnId(), session: caller === undefined ? sessions.own : owner.session };
     const { id: reader, session } = shared.reader;
-    const maxLength = readLengthFor(this.#reads.size);
-    const input = { topic, from: tail.end, maxLength, only, reader, consumer: null, epoch: audience };
+    const maxBytes = readLengthFor(this.#reads.size);
+    const input = { topic, from: tail.end, maxBytes, only, reader, consumer: null, epoch: audience };
     shared.cancelQuery = sessions.ask(session, 'aeron.read', input, (outcome) => {
       shared.cancelQuery = undefined;
       if (outcome.code === null) {

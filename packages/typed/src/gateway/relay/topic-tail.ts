@@ -30,9 +30,9 @@ export class TopicTail {
   }
 
   /** Forgets the oldest answers, until the rest is within both bounds. */
-  trim(maxLength: number, oldestMs: number): void {
+  trim(maxBytes: number, oldestMs: number): void {
     for (let [first] = this.#chunks; first !== undefined; [first] = this.#chunks) {
-      if (this.length <= maxLength && first.fetchedMs >= oldestMs) {
+      if (this.length <= maxBytes && first.fetchedMs >= oldestMs) {
         return;
       }
       this.length -= first.length;
@@ -41,18 +41,18 @@ export class TopicTail {
   }
 
   /**
-   * About `maxLength` bytes of messages, but at least one, as the cluster would answer.
+   * About `maxBytes` bytes of messages, but at least one, as the cluster would answer.
    *
    * @returns undefined if the tail begins after that place.
    */
-  read(start: Place, maxLength: number): ReadResult | undefined {
+  read(start: Place, maxBytes: number): ReadResult | undefined {
     const firstIndex = this.#chunks.findLastIndex((chunk) => chunk.start.offset <= start.offset);
     if (firstIndex < 0) {
       return undefined;
     }
     const runs: Run[] = [];
     let next = start;
-    let room = maxLength;
+    let room = maxBytes;
     for (const run of this.#runsFrom(firstIndex)) {
       const part = partOf(run, start.offset, room - RUN_LENGTH, runs.length === 0);
       if (part.run.records.length > 0) {

@@ -76,8 +76,8 @@ const HANDLERS: QueryHandlers = {
       return rejectConsumer();
     }
     const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
-    const maxLength = answerLengthOf(origin.session);
-    return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxLength });
+    const maxBytes = answerLengthOf(origin.session);
+    return inspectConsumer(topics, topic, consumerOf(topic, input.consumer), { nowMs, maxBytes });
   },
 
   'aeron.locate'({ topics, origin }, { topic: name, from }) {
@@ -98,7 +98,7 @@ const HANDLERS: QueryHandlers = {
   },
 
   'aeron.read'({ dependencies, topics, guard, origin }, input) {
-    const { from, maxLength, only, reader, consumer, epoch } = input;
+    const { from, maxBytes, only, reader, consumer, epoch } = input;
     const topic = topics.get(input.topic);
     const readNow = (): ReadResult =>
       readFrom(topics.readerOf(topic), input, origin.session, guard.filterOf(topic, only, consumer));
@@ -111,7 +111,7 @@ const HANDLERS: QueryHandlers = {
     origin.readers.add({ ...origin, readerId: reader, topic }, () => ({
       call: 'aeron.read',
       from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
-      maxLength,
+      maxBytes,
       // Only the service's own names are kept, so that a reader takes little memory.
       only: only && [...dependencies.executor.rules.events.keys()].filter((each) => only.includes(each)),
       consumer,
@@ -214,11 +214,11 @@ function rejectConsumer(): never {
 /** The rows that follow a name, in the order of their names. @param describe returns undefined to leave an item out. */
 function pageOf<Item, Row>(
   items: ReadonlyMap<string, Item>,
-  { after, maxLength }: CallInput<'aeron.topics'>,
+  { after, maxBytes }: CallInput<'aeron.topics'>,
   describe: (item: Item) => Row | undefined,
 ): Row[] {
   const rows: Row[] = [];
-  let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+  let room = Math.min(maxBytes, MAX_VALUE_LENGTH);
   for (const [, item] of [...items].filter(([name]) => name > after).sort(([a], [b]) => (a < b ? -1 : 1))) {
     const row = describe(item);
     room -= row === undefined ? 0 : encode(row).length;

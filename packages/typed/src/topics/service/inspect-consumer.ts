@@ -32,7 +32,7 @@ export function inspectConsumer(
   topics: Topics,
   topic: Topic,
   consumer: Consumer,
-  { nowMs, maxLength }: { readonly nowMs: number; readonly maxLength: number },
+  { nowMs, maxBytes }: { readonly nowMs: number; readonly maxBytes: number },
 ): Inspection {
   const listed = consumer.kind === 'single' ? nextOfSingle(topic, consumer) : oldestOfShared(consumer, nowMs);
   const ofMessages = topics.readerOf(topic);
@@ -40,11 +40,11 @@ export function inspectConsumer(
   const described = listed
     .slice(0, MAX_INSPECTED_MESSAGES)
     .map((each) => ({ ...each, ...infoAt(each.isSentBack ? ofLetters : ofMessages, each.offset) }));
-  const messages = fitting(described, (3 * maxLength) / 4);
+  const messages = fitting(described, (3 * maxBytes) / 4);
   const isHolder = ({ id }: InstanceInfo): number => Number(messages.some(({ instance }) => instance === id));
   const instances = instancesOf(consumer).sort((a, b) => isHolder(b) - isHolder(a));
   return {
-    instances: fitting(instances.slice(0, MAX_INSPECTED_INSTANCES), maxLength / 4),
+    instances: fitting(instances.slice(0, MAX_INSPECTED_INSTANCES), maxBytes / 4),
     messages: messages.sort((a, b) => Number(b.isSentBack) - Number(a.isSentBack) || a.offset - b.offset),
   };
 }

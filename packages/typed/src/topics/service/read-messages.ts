@@ -42,12 +42,12 @@ export function nothingAt(place: Place): Outcome {
 }
 
 /**
- * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
+ * About `maxBytes` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
  * filter has refused all that it has seen. It ends before damage, so the next read gets that error.
  */
 export function readFrom(
   reader: TopicReader,
-  { from, maxLength, consumer }: Pick<CallInput<'aeron.read'>, 'from' | 'maxLength' | 'consumer'>,
+  { from, maxBytes, consumer }: Pick<CallInput<'aeron.read'>, 'from' | 'maxBytes' | 'consumer'>,
   session: ClientSession,
   filter: RecordFilter | undefined,
 ): ReadResult {
@@ -58,7 +58,7 @@ export function readFrom(
   const start = reader.locate(from, consumer);
   const runs: Run[] = [];
   let next: Place = start;
-  let room = Math.min(maxLength, answerLengthOf(session));
+  let room = Math.min(maxBytes, answerLengthOf(session));
   let skippedCount = 0;
   let skippedLength = 0;
   while (next.offset < log.nextOffset) {

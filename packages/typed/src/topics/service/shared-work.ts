@@ -116,7 +116,7 @@ export class SharedWork implements Supply {
   readonly #moment: Moment;
   readonly #work: Work;
   readonly #workEnd: number;
-  readonly #deadLetterDiskLength: number;
+  readonly #deadLetterDiskBytes: number;
   #source: Source;
   /** The spans for one message of the topic, if all had the same length. */
   readonly #spanRatio: number;
@@ -136,7 +136,7 @@ export class SharedWork implements Supply {
     this.#moment = moment;
     this.#work = state.work;
     this.#workEnd = state.work.total + Math.floor(workFraction * WORK_LIMIT);
-    this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
+    this.#deadLetterDiskBytes = rules.limits.deadLetterDiskBytes;
     this.#source = sourceOf(consumer);
     this.#spanRatio = spanRatioOf(dead.root);
   }
@@ -344,7 +344,7 @@ export class SharedWork implements Supply {
   /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
   #onLettersDone(): void {
     const dead = this.#dead;
-    const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
+    const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
     dead.doneOffset = this.#consumer.deadOffset;
     const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
@@ -399,7 +399,7 @@ export class SharedWork implements Supply {
     const dead = this.#dead;
     // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
-    const limit = this.#deadLetterDiskLength * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
+    const limit = this.#deadLetterDiskBytes * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);
     return this.#topics.scalars.diskLevel === DISK_OK && !isQuotaFull && (hasAllowance || !isTopicFull(dead));
   }

@@ -105,7 +105,7 @@ export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher
   }
   // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
   if (!isBeyondSize(topic)) {
-    requireRoom('topicDiskLength', topics.ownerUsage.diskUsageOf(publisher, rules));
+    requireRoom('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
 }
 
@@ -134,11 +134,11 @@ function changeSettings(
 
 /** A version of the service begins. Its limits are the settings of the events. */
 export function configureEvents({ executor: { moment, rules }, state: { topics } }: TopicDependencies): void {
-  const { eventDiskLength, eventMaxAgeMs, whenEventsFull } = rules.limits;
+  const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;
   const settings = {
     ...DEFAULT_SETTINGS,
     maxAgeMs: eventMaxAgeMs === Number.MAX_SAFE_INTEGER ? null : eventMaxAgeMs,
-    maxBytes: eventDiskLength,
+    maxBytes: eventDiskBytes,
     keepUnread: whenEventsFull === 'refuse',
     encoding: 'values' as const,
   };
@@ -164,7 +164,7 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, giv
       continue;
     }
     if (!hasRoom) {
-      call.requireRoom('keyMemoryLength', state.keys.makeRoom(scope, moment.nowMs, rules.limits));
+      call.requireRoom('keyMemoryBytes', state.keys.makeRoom(scope, moment.nowMs, rules.limits));
       hasRoom = true;
     }
     const first = state.keys.get(scope, id)?.outcome;

@@ -31,7 +31,7 @@ const RESERVE_LENGTH = 16 * MIB;
 const OF = { topic: 't', consumer: 'c' };
 const ORIGIN = { instance: 1, host: '', pid: 1 };
 const JOIN = { from: 'start', ...ORIGIN, maxDeliveries: 1, backoffMs: 0, maxBackoffMs: 0 };
-const READ = { topic: 't', from: 'now', maxLength: 100, only: null, reader: 1, consumer: null, epoch: 0 };
+const READ = { topic: 't', from: 'now', maxBytes: 100, only: null, reader: 1, consumer: null, epoch: 0 };
 const server = defineService({ version: 1, topics: true });
 
 const range = (count: number): number[] => [...Array(count).keys()];
@@ -40,8 +40,8 @@ const recordOf = (length: number, id?: string): Buffer =>
 
 function start(
   { rules }: Definition = server.allow('topics', () => true),
-  diskLength = DISK_LENGTH,
-  reserveLength = RESERVE_LENGTH,
+  diskBytes = DISK_LENGTH,
+  reserveBytes = RESERVE_LENGTH,
 ) {
   const answers: unknown[][] = [];
   const leaderEntries: Buffer[] = [];
@@ -76,7 +76,7 @@ function start(
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, diskLength, reserveLength, 1]);
+  requests.onMessage(undefined, [rules.version, schemaHashOf(rules), 'secret', 2 ** 32, diskBytes, reserveBytes, 1]);
   const logLeaderEntries = (): void => {
     for (let leaderEntry = leaderEntries.shift(); leaderEntry !== undefined; leaderEntry = leaderEntries.shift()) {
       requests.onMessage(undefined, decode(leaderEntry));
@@ -137,7 +137,7 @@ function start(
 
 it('ids count for their publisher, end with their window, and go with the topic', () => {
   const { callerOf, send, state, cluster } = start();
-  send('member', [6, 1, 'keyMemoryLength', MIB]);
+  send('member', [6, 1, 'keyMemoryBytes', MIB]);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   let count = 0;
   const publish = (caller: typeof eve, topic: string) =>
@@ -172,7 +172,7 @@ it('a list begins only a few commands that look at all topics, but every publish
 
 it('dead letters have a limit, at which a message stays with its consumer', () => {
   const { callerOf, files, send, state } = start();
-  send('member', [SET_LIMIT, 1, 'deadLetterDiskLength', 1024 * MIB]);
+  send('member', [SET_LIMIT, 1, 'deadLetterDiskBytes', 1024 * MIB]);
   const { codeOf, take } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: { maxBytes: MIB } });
   codeOf('aeron.publish', { topic: 't', records: recordOf(400_000) });
@@ -240,7 +240,7 @@ it('a worker that may not see an event does not take it from one that may', () =
 
 it('a standby refuses a query with a stray field', () => {
   const { requests, sessionOf, answers } = start();
-  const query = [2, 1, 'aeron.topics', { after: '', maxLength: 100, from: null }];
+  const query = [2, 1, 'aeron.topics', { after: '', maxBytes: 100, from: null }];
   requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
   expect(answers).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
 });
@@ -252,10 +252,10 @@ describe('the bytes of topics', () => {
     ['a', 'b'].forEach((topic) => void eve.codeOf('aeron.create', { topic, settings: {} }));
     ann.codeOf('aeron.create', { topic: 'own', settings: {} });
     expect([eve.fill('a'), eve.fill('b'), ann.fill('own')]).toEqual([84, 0, 42]);
-    expect(requests.usage().topicDiskLength.identity).toBe('eve');
+    expect(requests.usage().topicDiskBytes.identity).toBe('eve');
     eve.codeOf('aeron.delete', { topic: 'a' });
     expect(ann.fill('own')).toBe(42);
-    send('member', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    send('member', [SET_LIMIT, 1, 'topicDiskBytes', 9 * MIB]);
     expect(ann.fill('own')).toBe(11);
   });
 
@@ -267,7 +267,7 @@ describe('the bytes of topics', () => {
     expect([eve.fill('a'), eve.fill('b') < 40, eve.fill('c'), ann.fill('a')]).toEqual([200, true, 0, 200]);
     const sumOf = (lengths: number[]) => lengths.reduce((sum, length) => sum + length);
     const counted = ['eve', 'ann'].map((name) => state.topics.ownerUsage.topicBytes.amountOf(name));
-    expect(sumOf(counted)).toBe(sumOf(names.map((name) => state.topics.get(name).log.diskLength)));
+    expect(sumOf(counted)).toBe(sumOf(names.map((name) => state.topics.get(name).log.diskBytes)));
     expect(eve.fill('c')).toBeGreaterThan(15);
   });
 
@@ -285,14 +285,14 @@ describe('the bytes of topics', () => {
     anybody.codeOf('aeron.create', { topic: 't', settings: { maxBytes: 12 * MIB } });
     ann.codeOf('aeron.create', { topic: 'own', settings: {} });
     expect([anybody.fill('t'), ann.fill('own')]).toEqual([200, 84]);
-    send('', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    send('', [SET_LIMIT, 1, 'topicDiskBytes', 9 * MIB]);
     expect(anybody.fill('t')).toBe(0);
   });
 });
 
 it('the ids of another publisher leave the owner room, and each gets its own back', async () => {
   const { callerOf, send, state, files, requests, cluster } = start();
-  send('member', [SET_LIMIT, 1, 'keyMemoryLength', MIB]);
+  send('member', [SET_LIMIT, 1, 'keyMemoryBytes', MIB]);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   ann.codeOf('aeron.create', { topic: 't', settings: {} });
   const batchOf = (round: number) =>
@@ -395,7 +395,7 @@ it('the messages that the workers of one caller hold leave room for those of ano
   };
   const counts = range(12).map((index) => hold(eve, `w${index}`));
   expect([counts[0], counts.at(-1), hold(ann, 'own')]).toEqual([10_000, 120, 10_000]);
-  expect(requests.usage().heldMemoryLength.identity).toBe('eve');
+  expect(requests.usage().heldMemoryBytes.identity).toBe('eve');
   // A worker of another topic waits for that room.
   const other = { ...OF, topic: 'other' };
   eve.codeOf('aeron.create', { topic: 'other', settings: {} });
@@ -440,7 +440,7 @@ it('a million waiting retries fit the default limit, and a healthy key goes on b
   codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(5000).fill(recordOf(0))) });
   const isNew = ({ id }: { id: number }): boolean => id >= 1_000_000;
   expect([take({ count: 10 }).messages.filter(isNew).length, consumer.isAtLimit]).toEqual([5, false]);
-  const { used, limit } = requests.usage().heldMemoryLength;
+  const { used, limit } = requests.usage().heldMemoryBytes;
   const { columns, retries } = deliveries.table;
   const arrays = [...Object.values(columns), retries.rows] as Uint8Array[];
   const slotsLength = 6 * columns.id.length;
@@ -629,7 +629,7 @@ it('a command makes only those resources grow that its row names', () => {
     'aeron.join': () => ({ ...OF, ...JOIN }),
     'aeron.take': () => {
       const failed = [{ lease: taken[0]?.lease, id: taken[0]?.id, reason: 'failed', error: '', next: null }];
-      return valid('aeron.take', { ...OF, concurrency: 100, maxLength: 100_000, failed })[1];
+      return valid('aeron.take', { ...OF, concurrency: 100, maxBytes: 100_000, failed })[1];
     },
     'aeron.finish': () => {
       const outputs = [{ topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) }];
@@ -653,7 +653,7 @@ it('a command makes only those resources grow that its row names', () => {
     const before = requests.usage();
     const code = codeOf(name, inputs[name]());
     const grown = RESOURCE_NAMES.filter(
-      (resource) => resource !== 'answerMemoryLength' && requests.usage()[resource].used > before[resource].used,
+      (resource) => resource !== 'answerMemoryBytes' && requests.usage()[resource].used > before[resource].used,
     );
     expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
   }
@@ -671,11 +671,11 @@ it('the loops of a caller that sees no event cost the entry of another little', 
 });
 
 it('what callers can put into a snapshot fits a small disk', () => {
-  const { keyMemoryLength, answerMemoryLength, heldMemoryLength } = start().requests.usage();
-  expect(keyMemoryLength.limit + answerMemoryLength.limit + heldMemoryLength.limit).toBeLessThan(DISK_LENGTH / 10);
+  const { keyMemoryBytes, answerMemoryBytes, heldMemoryBytes } = start().requests.usage();
+  expect(keyMemoryBytes.limit + answerMemoryBytes.limit + heldMemoryBytes.limit).toBeLessThan(DISK_LENGTH / 10);
 });
 
 it('what grows at a full disk fits a small reserve', () => {
-  const { answerMemoryLength, heldMemoryLength } = start(undefined, 2 ** 40).requests.usage();
-  expect([answerMemoryLength.limit, heldMemoryLength.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
+  const { answerMemoryBytes, heldMemoryBytes } = start(undefined, 2 ** 40).requests.usage();
+  expect([answerMemoryBytes.limit, heldMemoryBytes.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
 });

@@ -14,19 +14,19 @@ const NOTABLE_LAG_COUNT = 1000;
 /** For each resource, the usage of the owner or the topic that has least room. */
 export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
   const { ownerUsage, grants } = topics;
-  const { limits, anonymousDiskLength } = rules;
+  const { limits, anonymousDiskBytes } = rules;
   const all = [...topics.all.values()];
-  const named = ownerUsage.topicBytes.usage(limits.topicDiskLength);
+  const named = ownerUsage.topicBytes.usage(limits.topicDiskBytes);
   const anonymous =
-    anonymousDiskLength < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskLength)] : [];
+    anonymousDiskBytes < Number.MAX_SAFE_INTEGER ? [ownerUsage.anonymousBytes.usage(anonymousDiskBytes)] : [];
   const crowded = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
   const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
   return {
-    keyMemoryLength: keys.quotas.usage(limits.keyMemoryLength),
-    eventDiskLength: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskLength),
-    topicDiskLength: fullestOf(named, anonymous),
-    deadLetterDiskLength: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskLength),
-    heldMemoryLength: ownerUsage.heldMemory.usage(ownerUsage.heldLimit),
+    keyMemoryBytes: keys.quotas.usage(limits.keyMemoryBytes),
+    eventDiskBytes: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskBytes),
+    topicDiskBytes: fullestOf(named, anonymous),
+    deadLetterDiskBytes: ownerUsage.deadLetterBytes.usage(limits.deadLetterDiskBytes),
+    heldMemoryBytes: ownerUsage.heldMemory.usage(ownerUsage.heldLimit),
     workers: ownerUsage.workers.usage(RESOURCES.workers.limit),
     topicNames: ownerUsage.topicNames.usage(RESOURCES.topicNames.limit),
     consumerNames: ownerUsage.consumerNames.usage(RESOURCES.consumerNames.limit),

@@ -36,7 +36,7 @@ const TAKE_AGAIN: Outcome = {
   result: { leased: null, isUnknown: false, isAtLimit: false } satisfies Received,
 };
 
-interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 'consumer' | 'epoch'> {
+interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxBytes' | 'only' | 'consumer' | 'epoch'> {
   readonly call: 'aeron.read';
   /** Where the last answer has ended. */
   from: Place;

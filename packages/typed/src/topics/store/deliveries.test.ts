@@ -66,7 +66,7 @@ function start(messages: readonly Unseen[], options: Partial<RetryPolicy> = {}) 
         concurrency: 10,
         aheadCount: 0,
         runLength: 1,
-        maxLength: 1e6,
+        maxBytes: 1e6,
         leaseMs: LEASE_MS,
         clockMs: 0,
         ...credit,
@@ -475,7 +475,7 @@ describe('a hand-out', () => {
   it('bounds the bytes and the spans of a lease, but gives any message alone', () => {
     const scattered = range(60).map((index) => ({ offset: 1000 * index + 1000 }));
     const { take } = start([{ length: 5000 }, { length: 468 }, { length: 468 }, {}, ...scattered]);
-    const counts = [1000, 1000, 1e6].map((maxLength) => take(1, { maxLength, concurrency: 100 }).ids.length);
+    const counts = [1000, 1000, 1e6].map((maxBytes) => take(1, { maxBytes, concurrency: 100 }).ids.length);
     expect(counts).toEqual([1, 2, 48]);
   });
 });

@@ -84,11 +84,11 @@ class Grant {
 
   constructor(deliveries: Deliveries, supply: Supply, instance: Instance) {
     const { nowMs } = supply;
-    const { clockMs, leaseMs, maxLength } = instance.credit;
+    const { clockMs, leaseMs, maxBytes } = instance.credit;
     this.#deliveries = deliveries;
     this.#supply = supply;
     this.#roomCount = Math.min(roomOf(instance), MAX_TAKE_COUNT);
-    this.#roomLength = Math.min(maxLength, MAX_VALUE_LENGTH);
+    this.#roomLength = Math.min(maxBytes, MAX_VALUE_LENGTH);
     this.#lease = {
       number: supply.nextLease(),
       instance,

@@ -10,7 +10,7 @@ import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './to
 
 /** Each shared consumer may use this much of the heap, however full the quota of its owner is. */
 const SURE_MEMORY_LENGTH = 8 * 1024;
-const HELD_MEMORY_LENGTH = 80 * 1024 ** 2;
+const HELD_MEMORY_BYTES = 80 * 1024 ** 2;
 /** A consumer that uses more than this part of the limit leaves that part to the other consumers of its owner. */
 const SPARED_FRACTION = 1 / 16;
 /** Messages that have been taken in can still get leases when the quota is exceeded by this factor. */
@@ -37,7 +37,7 @@ export interface DeletedLetters {
   readonly untilMs: number;
 }
 
-type DiskInfo = Pick<LimitInfo, 'diskLength' | 'reserveLength'> & { readonly diskLevel: number };
+type DiskInfo = Pick<LimitInfo, 'diskBytes' | 'reserveBytes'> & { readonly diskLevel: number };
 
 export class OwnerUsage {
   readonly topicNames = new CallerQuotas();
@@ -55,7 +55,7 @@ export class OwnerUsage {
   hasFreedMemory = false;
   /** The bytes with which each topic is counted, and the same for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
-  readonly #countedWork = new Map<Consumer, Record<'heldLength' | 'indexLength' | 'workerCount', number>>();
+  readonly #countedWork = new Map<Consumer, Record<'heldBytes' | 'indexLength' | 'workerCount', number>>();
   readonly #indexMemory = new CallerQuotas();
   readonly #info: DiskInfo;
 
@@ -63,25 +63,25 @@ export class OwnerUsage {
     this.#info = info;
   }
 
-  /** The limit of the resource `heldMemoryLength`. */
+  /** The limit of the resource `heldMemoryBytes`. */
   get heldLimit(): number {
-    return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#info).heldMemoryLength);
+    return Math.min(HELD_MEMORY_BYTES, snapshotBounds(this.#info).heldMemoryBytes);
   }
 
   addTopic(topic: Topic): void {
-    this.#counted.set(topic, topic.log.diskLength);
+    this.#counted.set(topic, topic.log.diskBytes);
     this.#countTopic(topic, 1);
   }
 
   removeTopic(topic: Topic): void {
-    assert(this.#counted.get(topic) === topic.log.diskLength, 'a change of a topic was not counted');
+    assert(this.#counted.get(topic) === topic.log.diskBytes, 'a change of a topic was not counted');
     this.#counted.delete(topic);
     this.#countTopic(topic, -1);
   }
 
-  /** Call it after each append. Events count for nobody, because `eventDiskLength` bounds them. */
+  /** Call it after each append. Events count for nobody, because `eventDiskBytes` bounds them. */
   onAppend(topic: Topic, publisher: Publisher): void {
-    const growth = this.#growthOf(topic, topic.log.diskLength);
+    const growth = this.#growthOf(topic, topic.log.diskBytes);
     if (topic.kind === 'messages') {
       this.#addPublished(topic, publisher, growth);
     } else if (topic.kind === 'deadLetters') {
@@ -91,7 +91,7 @@ export class OwnerUsage {
 
   /** Call it whenever messages may have been deleted. */
   onDeletion(topic: Topic, nowMs: number): void {
-    const length = -this.#growthOf(topic, topic.log.diskLength);
+    const length = -this.#growthOf(topic, topic.log.diskBytes);
     if (length > 0 && topic.kind === 'messages') {
       this.#relieve(topic, length);
     } else if (length > 0 && topic.kind === 'deadLetters') {
@@ -127,8 +127,8 @@ export class OwnerUsage {
     if (consumer.kind === 'shared') {
       const { deliveries, messageIndex, deadLetterIndex } = consumer;
       const indexLength = messageIndex.memoryLength + deadLetterIndex.memoryLength;
-      const heldLength = Math.max(0, deliveries.memoryLength + indexLength - SURE_MEMORY_LENGTH);
-      this.#countWork(consumer, heldLength, indexLength, deliveries.workers.instances.size);
+      const heldBytes = Math.max(0, deliveries.memoryLength + indexLength - SURE_MEMORY_LENGTH);
+      this.#countWork(consumer, heldBytes, indexLength, deliveries.workers.instances.size);
     }
   }
 
@@ -184,10 +184,10 @@ export class OwnerUsage {
       : INDEX_ROW_COUNT;
   }
 
-  diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
+  diskUsageOf(publisher: Publisher, { limits, anonymousDiskBytes }: RulesInForce): Usage {
     return publisher === null
-      ? this.anonymousBytes.usageOf('', anonymousDiskLength)
-      : this.topicBytes.usageOf(publisher, limits.topicDiskLength);
+      ? this.anonymousBytes.usageOf('', anonymousDiskBytes)
+      : this.topicBytes.usageOf(publisher, limits.topicDiskBytes);
   }
 
   infoOf(name: string): CallerInfo {
@@ -205,7 +205,7 @@ export class OwnerUsage {
   #countTopic(topic: Topic, factor: 1 | -1): void {
     this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : factor);
     if (topic.kind === 'deadLetters') {
-      this.deadLetterBytes.add(topic.owner, factor * topic.log.diskLength);
+      this.deadLetterBytes.add(topic.owner, factor * topic.log.diskBytes);
     } else {
       topic.published.forEach((length, publisher) => void this.#addToQuota(publisher, factor * length));
     }
@@ -214,7 +214,7 @@ export class OwnerUsage {
   /** A segment does not know its publishers, so a deletion relieves all of them in proportion. */
   #relieve(topic: RootTopic, deletedLength: number): void {
     let leftLength = deletedLength;
-    let wholeLength = topic.log.diskLength + deletedLength;
+    let wholeLength = topic.log.diskBytes + deletedLength;
     for (const [publisher, length] of topic.published) {
       const part = Math.round(leftLength * (length / wholeLength));
       this.#addPublished(topic, publisher, -part);
@@ -237,14 +237,14 @@ export class OwnerUsage {
     (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
   }
 
-  #countWork(consumer: SharedConsumer, heldLength: number, indexLength: number, workerCount: number): void {
+  #countWork(consumer: SharedConsumer, heldBytes: number, indexLength: number, workerCount: number): void {
     const { owner } = consumer;
-    const before = this.#countedWork.get(consumer) ?? { heldLength: 0, indexLength: 0, workerCount: 0 };
-    this.#countedWork.set(consumer, { heldLength, indexLength, workerCount });
+    const before = this.#countedWork.get(consumer) ?? { heldBytes: 0, indexLength: 0, workerCount: 0 };
+    this.#countedWork.set(consumer, { heldBytes, indexLength, workerCount });
     this.hasFreedMemory ||=
-      heldLength < before.heldLength &&
+      heldBytes < before.heldBytes &&
       this.heldMemory.isFull(owner, this.heldLimit * (1 - SPARED_FRACTION) - ROW_LENGTH);
-    this.heldMemory.add(owner, heldLength - before.heldLength);
+    this.heldMemory.add(owner, heldBytes - before.heldBytes);
     this.#indexMemory.add(owner, indexLength - before.indexLength);
     this.workers.add(owner, workerCount - before.workerCount);
   }

@@ -5,7 +5,7 @@
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
-import { FILE_BLOCK_HEADER_LENGTH, type Moment } from '@aeron/cluster/internal';
+import { FILE_BLOCK_HEADER_BYTES, type Moment } from '@aeron/cluster/internal';
 import { fail, mix } from '@aeron/core/internal';
 import { joinedLosses, type Loss, type Place } from '@aeron/services/internal';
 import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } from './segment-format.ts';
@@ -116,7 +116,7 @@ export class TopicLog {
   }
 
   /** About what its files take on a disk, which gives even a short file a whole page. */
-  get diskLength(): number {
+  get diskBytes(): number {
     return this.length + FILE_PAGE_LENGTH * this.#segments.length;
   }
 
@@ -155,7 +155,7 @@ export class TopicLog {
     // Anybody can read fingerprints. If they covered the records, they would confirm guesses of forbidden events.
     const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
-    const length = FILE_BLOCK_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
+    const length = FILE_BLOCK_HEADER_BYTES + BATCH_HEADER_LENGTH + records.length;
     segment.length += length;
     segment.lastTimeMs = nowMs;
     this.length += length;
@@ -257,7 +257,7 @@ export class TopicLog {
         return last;
       }
       this.#files.append(this.fileNameOf(last), scalars.index);
-      last.indexLength = FILE_BLOCK_HEADER_LENGTH + scalars.index.length;
+      last.indexLength = FILE_BLOCK_HEADER_BYTES + scalars.index.length;
       this.length += last.indexLength;
     }
     const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;

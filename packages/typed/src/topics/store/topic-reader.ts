@@ -5,7 +5,7 @@
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
-import { FILE_BLOCK_HEADER_LENGTH } from '@aeron/cluster/internal';
+import { FILE_BLOCK_HEADER_BYTES } from '@aeron/cluster/internal';
 import { fail } from '@aeron/core/internal';
 import { bufferOf, type Damage, damageText, LONGEST_MESSAGE, type Start } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
@@ -351,10 +351,10 @@ export class TopicReader {
     }
     // The last span of a topic grows, so only its new part is read.
     const stretches = (cached?.stretches ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
-    const heapLength = CACHED_BATCH_LENGTH * stretches.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
+    const heapBytes = CACHED_BATCH_LENGTH * stretches.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
     const span = { stretches, end };
     const bytesLength = stretches.some((each) => each instanceof Batch) ? end.position - start.position : 0;
-    this.#cache.set(key, { span, memoryLength: bytesLength + Math.min(heapLength, CACHE_LENGTH / 2) });
+    this.#cache.set(key, { span, memoryLength: bytesLength + Math.min(heapBytes, CACHE_LENGTH / 2) });
     return span;
   }
 
@@ -417,7 +417,7 @@ export class TopicReader {
     const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const bytes = this.#files.scan(this.#fileNameOf(segmentNumber), length, length + indexLength)[0]?.bytes;
     const index =
-      bytes !== undefined && FILE_BLOCK_HEADER_LENGTH + bytes.length === indexLength ? bufferOf(bytes) : undefined;
+      bytes !== undefined && FILE_BLOCK_HEADER_BYTES + bytes.length === indexLength ? bufferOf(bytes) : undefined;
     return index !== undefined && spanStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
   }
 

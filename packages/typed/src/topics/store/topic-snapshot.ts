@@ -89,7 +89,7 @@ const WORKER_NAMES: StoredNames<StoredDeliveries['workers'][number]> = {
       concurrency: 'concurrency',
       aheadCount: 'aheadCount',
       runLength: 'runLength',
-      maxLength: 'maxLength',
+      maxBytes: 'maxBytes',
       leaseMs: 'leaseMs',
       clockMs: 'clockMs',
     },

@@ -102,7 +102,7 @@ export interface RootTopic extends TopicBase {
   isOwnerMember: boolean;
   /** Whether a caller other than its owner has ever published to it. */
   hasOtherPublishers: boolean;
-  /** The bytes of its files that count for each publisher. For a topic of messages, they add up to `diskLength`. */
+  /** The bytes of its files that count for each publisher. For a topic of messages, they add up to `diskBytes`. */
   readonly published: Map<Publisher, number>;
   /** By the name of their consumer, which they can outlive. */
   readonly deadLetters: Map<string, DeadLetters>;

@@ -39,8 +39,8 @@ export interface TopicScalars {
   readonly featureLevel: number;
   isFeatureLevelHeld: boolean;
   readonly memberSecret: string;
-  readonly diskLength: number;
-  readonly reserveLength: number;
+  readonly diskBytes: number;
+  readonly reserveBytes: number;
   resultHash: number;
   lastTopicId: number;
   /** The last epoch of a single consumer, or lease of a shared one. */

@@ -10,7 +10,7 @@ const INSTANCE_LENGTH = 768;
 const LEASE_LENGTH = 192;
 const HELD_LENGTH = 16;
 const EXTENSION_LENGTH = 64;
-const NO_CREDIT: Credit = { concurrency: 0, aheadCount: 0, runLength: 1, maxLength: 0, leaseMs: 0, clockMs: 0 };
+const NO_CREDIT: Credit = { concurrency: 0, aheadCount: 0, runLength: 1, maxBytes: 0, leaseMs: 0, clockMs: 0 };
 
 export interface Instance extends InstanceOrigin {
   readonly id: number;
@@ -214,6 +214,6 @@ export function roomOf({ credit, heldCount }: Instance): number {
   return credit.concurrency + credit.aheadCount - heldCount;
 }
 
-function creditOf({ concurrency, aheadCount, runLength, maxLength, leaseMs, clockMs }: Credit): Credit {
-  return { concurrency, aheadCount, runLength, maxLength, leaseMs, clockMs };
+function creditOf({ concurrency, aheadCount, runLength, maxBytes, leaseMs, clockMs }: Credit): Credit {
+  return { concurrency, aheadCount, runLength, maxBytes, leaseMs, clockMs };
 }
