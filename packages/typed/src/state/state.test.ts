@@ -297,7 +297,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['4fff8c3796b18cb3', '4fff8c3796b18cb3']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['cf2a32b5357f5f59', 'cf2a32b5357f5f59']);
   });
 
   it('ends the member, without a repair, if it has a later format or feature level', async () => {
