@@ -2,45 +2,43 @@
 // In CI, this feature is tested by browser/ledger, for another sample.
 /** The exchange sample with keys: its rules, its live book, and its trades in SQLite. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@aeron/typed';
 import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
 
 const ROOT = join(__dirname, '..', '..');
+const RECORDER = join(ROOT, 'samples', 'dist', 'exchange-recorder.js');
 const LIMIT_MS = 90_000;
 
-const directory = mkdtempSync(join(tmpdir(), 'aeron-exchange-'));
-const file = (name: string): string => join(directory, name);
-const children: Child[] = [];
+const file = (name: string): string => join(nodes.folder, name);
+let nodes: ClusterNodes;
+let recorder: Child | undefined;
 let viewer: Viewer;
 
 // The drivers of the clients print the keys that they accept.
 jest.spyOn(console, 'error').mockImplementation(() => undefined);
 
-afterAll(async () => {
-  await viewer?.close();
-  for (const child of children.reverse()) {
-    child.signal('SIGTERM');
-    await child.ended;
-  }
-  rmSync(directory, { recursive: true, force: true });
+beforeAll(async () => {
+  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
 });
 
-function start(name: string, ...args: string[]): Child {
-  const program = join(ROOT, 'samples', 'dist', `exchange-${name}.js`);
-  return children[children.push(new Child(program, args)) - 1] as Child;
-}
+afterAll(async () => {
+  await viewer?.close();
+  await recorder?.kill();
+  await nodes.stopAll();
+  await nodes.close();
+});
 
 function newKeys(...args: string[]): void {
   const program = join(ROOT, 'packages', 'driver', 'dist', 'bin', 'aeron-key.js');
-  execFileSync(process.execPath, [program, 'new', ...args, '--peers', 'peers.txt'], { cwd: directory });
+  execFileSync(process.execPath, [program, 'new', ...args, '--peers', 'peers.txt'], { cwd: nodes.folder });
 }
 
 it('has at most 20 lines that are neither rules, nor page, nor SQL', () => {
@@ -55,9 +53,9 @@ it(
   async () => {
     newKeys('node0.key', '--role', 'member');
     newKeys('operator.key', 'recorder.key', 'ann.key', '--role', 'client');
-    const self = await freeAddress();
+    const self = nodes.addresses[0] as string;
     const keys = [`--security-key-file=${file('node0.key')}`, `--security-peers-file=${file('peers.txt')}`];
-    const member = start('member', '--directory', directory, '--self', self, '--http', '127.0.0.1:0', ...keys);
+    const member = nodes.serveSample(0, 'exchange-member', ['--http', '127.0.0.1:0', ...keys]);
     const as = (name: string) =>
       connect(v2, {
         peers: [self],
@@ -66,11 +64,7 @@ it(
         connectTimeoutMs: LIMIT_MS,
       });
     viewer = await Viewer.launch();
-    const url = await until(
-      () => /exchange: (\S+)\n/.exec(member.stdout)?.[1],
-      () => `a URL: ${member.stderr}`,
-      LIMIT_MS,
-    );
+    const url = await nodes.until(() => /exchange: (\S+)\n/.exec(member.stdout)?.[1], 'a URL', LIMIT_MS);
     await using operator = await as('operator');
     await using ann = await as('ann');
     await operator.open({ account: 'ann', traders: ['ann'] });
@@ -104,7 +98,7 @@ it(
     expect(await ann.take({ ...bid, price: 101 })).toMatchObject({ filled: 5 });
     expect(await ann.orders({ account: 'ann', side: 'bids' })).toMatchObject([{ id: 5, price: 99 }]);
 
-    const recorder = start('recorder', file('trades.db'), file('recorder.key'), file('peers.txt'), self);
+    recorder = new Child(RECORDER, [file('trades.db'), file('recorder.key'), file('peers.txt'), self]);
     const trades = (): unknown[] => {
       const database = new Database(file('trades.db'));
       try {
@@ -116,8 +110,8 @@ it(
       }
     };
     await until(
-      () => recorder.stdout !== '' && trades().length >= 3,
-      () => recorder.stderr,
+      () => recorder?.stdout !== '' && trades().length >= 3,
+      () => `${recorder?.stderr}`,
       LIMIT_MS,
     );
     expect(trades().join(' ')).toBe('2,10 3,5 3,5');

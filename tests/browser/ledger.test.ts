@@ -1,24 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The live page of the ledger sample. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
-import { until } from '../support/until.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { Viewer } from './support/viewer.ts';
 
-const PROGRAM = join(__dirname, '../../samples/dist/ledger-member.js');
-
-const directory = mkdtempSync(join(tmpdir(), 'aeron-ledger-'));
 let viewer: Viewer;
-let member: Child;
+let nodes: ClusterNodes;
 
 afterAll(async () => {
   await viewer?.close();
-  member?.signal('SIGTERM');
-  await member?.ended;
-  rmSync(directory, { recursive: true, force: true });
+  await nodes.stopAll();
+  await nodes.close();
 });
 
 async function submit(button: string, fields: Readonly<Record<string, string>>): Promise<void> {
@@ -30,14 +22,10 @@ async function submit(button: string, fields: Readonly<Record<string, string>>):
 }
 
 it('opens accounts, transfers, explains a refusal, and shows what others do', async () => {
-  const args = ['--directory', directory, '--self', await freeAddress(), '--http', '127.0.0.1:0'];
-  member = new Child(PROGRAM, args);
+  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() });
+  const member = nodes.serveSample(0, 'ledger-member', ['--http', '127.0.0.1:0']);
   viewer = await Viewer.launch();
-  const url = await until(
-    () => /ledger: (\S+)\n/.exec(member.stdout)?.[1],
-    () => `a URL: ${member.stderr}`,
-    90_000,
-  );
+  const url = await nodes.until(() => /ledger: (\S+)\n/.exec(member.stdout)?.[1], 'a URL', 90_000);
   await viewer.page.goto(url);
   await submit('Open', { account: 'ann', amount: '1000' });
   await viewer.sees(/ann 1000 0/);

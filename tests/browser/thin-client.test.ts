@@ -3,10 +3,11 @@
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
 import { bundleForBrowsers } from '../support/clients/bundles.ts';
-import { SuiteMembers } from '../support/clients/members.ts';
+import { planSuiteMembers, startSuiteMember } from '../support/clients/members.ts';
 import { SUITE } from '../support/clients/suite.ts';
 import type { runSuite } from '../support/clients/suite-client.ts';
-import { freeAddress, freePort } from '../support/ports.ts';
+import type { ClusterNodes } from '../support/cluster-nodes.ts';
+import { freePort } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
@@ -15,24 +16,24 @@ const FLEET = join(__dirname, '../../samples/dist/fleet.js');
 
 useTimeouts(LONG_LEADER_TIMEOUTS);
 
-const members = new SuiteMembers();
 const programs: Child[] = [];
-let self: string;
+let nodes: ClusterNodes;
 let site: string;
-let member: { child: Child; url: string };
+let url: string;
 let viewer: Viewer;
 
-const startMember = () => members.start(self, { gateway: { address: self, origins: [`http://${site}`] } });
+const startMember = () =>
+  startSuiteMember(nodes, 0, { gateway: { address: nodes.addresses[0] as string, origins: [`http://${site}`] } });
 
 function fleet(...words: string[]): Child {
-  const child = new Child(FLEET, [...words, '--url', member.url, '--database', join(members.folder, 'fleet.db')]);
+  const child = new Child(FLEET, [...words, '--url', url, '--database', join(nodes.folder, 'fleet.db')]);
   programs.push(child);
   return child;
 }
 
 beforeAll(async () => {
-  [self, site] = [await freeAddress(), `127.0.0.1:${await freePort()}`];
-  [member, viewer] = await Promise.all([startMember(), Viewer.launch()]);
+  [nodes, site] = [await planSuiteMembers(1), `127.0.0.1:${await freePort()}`];
+  [url, viewer] = await Promise.all([startMember(), Viewer.launch()]);
   const server = fleet('site', '--http', site);
   await until(
     () => server.stdout.includes(site),
@@ -43,14 +44,14 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([viewer?.close(), ...programs.map((child) => child.kill())]);
-  await members.close();
+  await nodes.close();
 });
 
 it('passes the suite, as an ordinary bundle of the built package', async () => {
   const body = bundleForBrowsers('./suite-client.ts');
   await viewer.page.route('**/suite.js', (route) => route.fulfill({ body, contentType: 'text/javascript' }));
   const passed = await viewer.page.evaluate<ReturnType<typeof runSuite>>(
-    `import('/suite.js').then((suite) => suite.runSuite('${member.url}'))`,
+    `import('/suite.js').then((suite) => suite.runSuite('${url}'))`,
   );
   expect(passed).toEqual(Object.keys(SUITE));
 });
@@ -59,7 +60,7 @@ it("the fleet's page shows each trip once, and tells of an outage while it lasts
   fleet('journal');
   fleet('vehicle', '--trips', '2', '--pause', '0');
   await viewer.sees(/journal 0 .* taxi-1\/1 2 account-1/);
-  await member.child.kill();
+  await nodes.kill(0);
   await viewer.sees(/There is no connection/);
   await viewer.screenshot('fleet-outage');
   await startMember();

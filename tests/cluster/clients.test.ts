@@ -10,9 +10,10 @@ import { connect as connectThin } from '@aeron/services';
 import { type ClientOf, type ConnectionChange, connect } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
-import { SuiteMembers } from '../support/clients/members.ts';
+import { planSuiteMembers, startSuiteMember } from '../support/clients/members.ts';
 import { numbersBelow, type Shop, SUITE, shop, take } from '../support/clients/suite.ts';
-import { freeAddress, freePort } from '../support/ports.ts';
+import type { ClusterNodes } from '../support/cluster-nodes.ts';
+import { freePort } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 
@@ -25,35 +26,38 @@ const KEY_TOOL = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 jest.setTimeout(LIMIT_MS);
 useShippedTimeouts();
 
-const members = new SuiteMembers();
 const changes = { udp: [] as ConnectionChange[], gateway: [] as ConnectionChange[] };
 const clients = {} as { udp: ClientOf<typeof shop>; gateway: Shop };
-const peers: string[] = [];
-let started: { child: Child; url: string }[];
+const urls: string[] = [];
+let nodes: ClusterNodes;
 
-const leader = () => started[clients.udp.cluster.session?.leaderMemberId ?? 0] as (typeof started)[0];
-const start = (self: string) => members.start(self, { peers, gateway: self });
+const leaderId = () => clients.udp.cluster.session?.leaderMemberId ?? 0;
+const leaderUrl = () => urls[leaderId()] as string;
 
 async function startEnded(): Promise<void> {
-  started = await Promise.all(started.map((each, id) => (each.child.isRunning ? each : start(peers[id] as string))));
+  const peers = nodes.addresses;
+  const start = async (id: number) => {
+    urls[id] = await startSuiteMember(nodes, id, { peers, gateway: peers[id] as string });
+  };
+  await Promise.all(nodes.memberIds.filter((id) => !nodes.runningIds.includes(id)).map(start));
 }
 
 beforeAll(async () => {
-  peers.push(await freeAddress(), await freeAddress(), await freeAddress());
-  started = await Promise.all(peers.map(start));
+  nodes = await planSuiteMembers(3);
+  await startEnded();
   const optionsOf = (list: ConnectionChange[]) => ({
     connectTimeoutMs: LIMIT_MS,
     errorHandler: () => undefined,
     onConnectionChange: (change: ConnectionChange) => void list.push(change),
   });
-  clients.udp = await connect(shop, { peers, ...optionsOf(changes.udp) });
-  const url = [leader(), ...started].map((member) => member.url);
+  clients.udp = await connect(shop, { peers: nodes.addresses, ...optionsOf(changes.udp) });
+  const url = [leaderUrl(), ...urls];
   clients.gateway = await connect(shop, { url, ...optionsOf(changes.gateway) });
 });
 
 afterAll(async () => {
   await Promise.all(Object.values(clients).map((client) => client.close()));
-  await members.close();
+  await nodes.close();
 });
 
 describe.each(TRANSPORTS)('over %s', (transport) => {
@@ -70,7 +74,7 @@ it('a thin client names the URL that it cannot reach, with the error class of th
 });
 
 it('a process ends by itself when its thin client waits for nothing, and aeron-topics takes a URL', async () => {
-  const { url } = leader();
+  const url = leaderUrl();
   const script = `const client = await (await import('@aeron/services')).connect({ url: '${url}' });
     await (await client.topic('notes')).publish('hello');`;
   const child = new Child('--eval', [script], { execArgv: ['--input-type=module'], cwd: __dirname });
@@ -87,14 +91,15 @@ it('a process ends by itself when its thin client waits for nothing, and aeron-t
 });
 
 it('aeron-topics takes its token from a file or a variable, and a revoked token ends loops and workers', async () => {
-  const pathOf = (name: string): string => join(members.folder, name);
+  await using single = await planSuiteMembers(1);
+  const pathOf = (name: string): string => join(single.folder, name);
   const gateway = { address: 'localhost:0', peersFile: pathOf('peers.txt'), revokedFile: pathOf('revoked.txt') };
   await new Child(KEY_TOOL, ['new', pathOf('app.key'), '--role', 'client', '--peers', gateway.peersFile]).ended;
   const { stdout: token } = await new Child(KEY_TOOL, ['token', pathOf('app.key')]).ended;
   writeFileSync(pathOf('app.token'), token);
   writeFileSync(gateway.revokedFile, '');
-  const self = await freeAddress();
-  const { url, child } = await members.start(self, { gateway });
+  const self = single.addresses[0] as string;
+  const url = await startSuiteMember(single, 0, { gateway });
   const list = (AERON_TOKEN: string, ...words: string[]) =>
     new Child(TOOL, ['list', '--url', url, '--timeout', '100s', ...words], { env: { AERON_TOKEN } }).ended;
   expect(await Promise.all([list(token), list('', '--token-file', pathOf('app.token')), list('')])).toMatchObject([
@@ -113,7 +118,7 @@ it('aeron-topics takes its token from a file or a variable, and a revoked token 
   writeFileSync(gateway.revokedFile, 'app\n');
   expect(await codes).toEqual(loops.map(() => 'UNAUTHENTICATED'));
   await expect(topic.publish('late')).rejects.toMatchObject({ code: 'UNAUTHENTICATED', outcome: 'not-applied' });
-  await Promise.all([client.close(), child.kill()]);
+  await client.close();
 });
 
 /** Calls, publishes, consumes and works, before and after a fault that begins while calls are on their way. */
@@ -158,14 +163,13 @@ async function goThrough(name: string, fault: () => Promise<unknown>): Promise<v
 }
 
 it('both lose and repeat nothing when the leader is killed with its gateway', () =>
-  goThrough('failover', () => leader().child.kill()));
+  goThrough('failover', () => nodes.kill(leaderId())));
 
 it('both report an outage and its end once, and go on', async () => {
   const lists = Object.values(changes);
   await goThrough('outage', async () => {
     lists.forEach((list) => void list.splice(0));
-    const lost = leader();
-    await lost.child.kill();
+    await nodes.kill(leaderId());
     await until(() => lists.every((list) => list.length > 0), 'the reports', LIMIT_MS);
     await startEnded();
   });
@@ -179,7 +183,7 @@ it('both report an outage and its end once, and go on', async () => {
 it('a leader that is stopped keeps its gateway during the leadership transfer, and no call fails', async () => {
   await until(async () => (await clients.udp.cluster.members()).every(({ isInStep }) => isInStep), 'all are in step');
   await goThrough('planned', async () => {
-    const { child, url } = leader();
+    const [child, url] = [nodes.node(leaderId()), leaderUrl()];
     const socket = createConnection(Number(new URL(url).port), '127.0.0.1').resume();
     await once(socket, 'connect');
     const printedLength = child.stderr.length;

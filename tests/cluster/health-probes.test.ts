@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { connect, defineService } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
@@ -73,18 +74,14 @@ it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that 
 });
 
 it('a member whose service hangs still answers, and says that it is not healthy @nightly', async () => {
-  const [self, health] = [await freeAddress(), await freeAddress()];
-  const properties = {
-    ...SMALL,
-    'aeron.dir': join(folder, 'member'),
-    'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
-  };
-  const options = { self, health, directory: join(folder, 'data'), properties, step: 1 };
-  start(join(__dirname, 'programs', 'typed-member.mjs'), [JSON.stringify(options)]);
+  const properties = { ...SMALL, 'aeron.cluster.log.channel': 'aeron:udp?term-length=1m' };
+  await using nodes = await ClusterNodes.plan({ count: 1, properties });
+  const health = await freeAddress();
+  nodes.serve(0, join(__dirname, 'programs', 'typed-member.mjs'), { health, step: 1 });
   await answers(health, '/ready', /^200 /);
   const service = defineService({ version: 1 }).command('hang', v.void(), () => undefined);
   await using client = await connect(service, {
-    peers: [self],
+    peers: nodes.addresses,
     connectTimeoutMs: LIMIT_MS,
     errorHandler: () => undefined,
   });

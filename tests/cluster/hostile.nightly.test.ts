@@ -2,7 +2,7 @@
 // In CI, sim/cluster-nodes/budgets proves the limits. This test measures what is left for an honest client, with
 // default settings.
 
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatPeer, formatPrivateKey } from '@aeron/codecs/internal';
@@ -12,13 +12,15 @@ import * as v from 'valibot';
 import { nodePlatform } from '../../packages/core/src/platform/node/node-platform.ts';
 import { testKey } from '../../packages/driver/src/testing/security-harness.ts';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { heldByLogs } from '../support/held-memory.ts';
-import { freeAddress, freePort } from '../support/ports.ts';
+import { freePort } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 
 useShippedTimeouts();
 
 const ROOT = join(__dirname, '..', '..');
+const MEMBER = join(__dirname, 'programs', 'typed-member.mjs');
 const WARM_UP_MS = 5000;
 const MEASURE_MS = 5000;
 /** Long enough for the first streams of the attacker to time out and be replaced. */
@@ -31,24 +33,18 @@ const MAX_MEMORY = 2 ** 30;
 
 jest.setTimeout(300_000);
 
-const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-hostile-'));
-const data = mkdtempSync(join(tmpdir(), 'aeron-hostile-'));
 const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
-const children: Child[] = [];
+const attackers: Child[] = [];
 
-afterAll(async () => {
-  await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
-  rmSync(folder, { recursive: true, force: true });
-  rmSync(data, { recursive: true, force: true });
-});
+afterAll(() => Promise.all(attackers.map((attacker) => attacker.kill())));
 
-function keysOf(name: string) {
+function keysOf(folder: string, name: string) {
   const { cryptography } = nodePlatform();
   const peers = [
     testKey(cryptography, 'node0'),
     ...['shop', 'hostile'].map((each) => testKey(cryptography, each, 'client')),
   ];
-  const files = { securityKeyFile: join(data, `${name}.key`), securityPeersFile: join(data, 'peers.txt') };
+  const files = { securityKeyFile: join(folder, `${name}.key`), securityPeersFile: join(folder, 'peers.txt') };
   writeFileSync(files.securityKeyFile, formatPrivateKey(testKey(cryptography, name).privateKey), { mode: 0o600 });
   writeFileSync(files.securityPeersFile, peers.map(formatPeer).join('\n'), { mode: 0o600 });
   return files;
@@ -65,18 +61,11 @@ function bundleAttacker(): string {
 
 it('an honest client keeps half its rate and exactly-once beside the hostile client and a flood of handshakes', async () => {
   const attackerPath = bundleAttacker();
-  const self = (await freeAddress()).replace('localhost', '127.0.0.1');
-  const driverDirectory = join(folder, 'driver');
-  const options = {
-    self,
-    directory: join(data, 'member'),
-    properties: { 'aeron.dir': driverDirectory },
-    step: 1,
-    ...keysOf('node0'),
-  };
-  const member = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [JSON.stringify(options)]);
-  children.push(member);
-  const connectShop = () => connect(counter, { peers: [self], connectTimeoutMs: 60_000, ...keysOf('shop') });
+  await using nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir(), hasDriversInSharedMemory: true });
+  const self = `${nodes.addresses[0]}`.replace('localhost', '127.0.0.1');
+  const member = nodes.serve(0, MEMBER, { self, step: 1, ...keysOf(nodes.folder, 'node0') });
+  const connectShop = () =>
+    connect(counter, { peers: [self], connectTimeoutMs: 60_000, ...keysOf(nodes.folder, 'shop') });
   await using client = await connectShop();
   const results = new Set<unknown>();
   let callCount = 0;
@@ -99,8 +88,8 @@ it('an honest client keeps half its rate and exactly-once beside the hostile cli
   const attack = async (movesPerSecond: number): Promise<Child> => {
     const ports = { ingressPort: Number(self.split(':')[1]) + 2, port: await freePort() };
     const options = { ...ports, handshakesPerSecond: HANDSHAKES_PER_SECOND, movesPerSecond };
-    children.push(new Child(attackerPath, [JSON.stringify(options)]));
-    return children.at(-1) as Child;
+    attackers.push(new Child(attackerPath, [JSON.stringify(options)]));
+    return attackers.at(-1) as Child;
   };
   const flood = await attack(0);
   const flooded = await measure(MEASURE_MS);
@@ -110,7 +99,7 @@ it('an honest client keeps half its rate and exactly-once beside the hostile cli
   const startMs = performance.now();
   await (await connectShop()).close();
   const connectMs = Math.round(performance.now() - startMs);
-  const memory = heldByLogs(driverDirectory).reduce((sum, length) => sum + length, 0);
+  const memory = heldByLogs(nodes.directory(0, 'driver')).reduce((sum, length) => sum + length, 0);
   attacker.signal('SIGTERM');
   const { sessionCount, moveCount, handshakeCount } = JSON.parse((await attacker.ended).stdout);
 

@@ -2,13 +2,13 @@
 // In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/members and
 // system/docs-cluster.
 /** The ledger sample, as its guide runs it. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from '@aeron/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
 const ROOT = join(__dirname, '..', '..');
@@ -16,17 +16,17 @@ const LIMIT_MS = 240_000;
 
 jest.setTimeout(900_000);
 
-let folder: string;
+let nodes: ClusterNodes;
 let children: Child[];
 
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'aeron-ledger-'));
+beforeEach(async () => {
+  nodes = await ClusterNodes.plan({ parentFolder: tmpdir() });
   children = [];
 });
 
 afterEach(async () => {
-  await Promise.all(children.map(stop));
-  rmSync(folder, { recursive: true, force: true });
+  await Promise.all([...children.map(stop), nodes.stopAll()]);
+  await nodes.close();
 });
 
 function start(program: string, ...args: string[]): Child {
@@ -43,7 +43,7 @@ function stop(child: Child): Promise<unknown> {
 function wait<T>(condition: Parameters<typeof until<T>>[0], what: string): Promise<T> {
   return until(
     condition,
-    () => [what, ...children.map(({ stdout, stderr }) => stdout + stderr)].join('\n---\n'),
+    () => [what, nodes.reports(), ...children.map(({ stdout, stderr }) => stdout + stderr)].join('\n---\n'),
     LIMIT_MS,
   );
 }
@@ -61,7 +61,7 @@ async function call(member: Child, path: string, body?: object, key?: string): P
 }
 
 function journalNames(): string[] {
-  const path = join(folder, 'journal');
+  const path = join(nodes.folder, 'journal');
   const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
   return lines.map((line) => JSON.parse(line)).map(({ offset, name }) => `${offset} ${name}`);
 }
@@ -74,15 +74,9 @@ it('has at most 25 lines that are neither rules, nor HTTP, nor page', () => {
 });
 
 it('serves alone, grows to three members, and gets a fee by a rolling upgrade', async () => {
-  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
-  const member = (id: number, ...args: string[]): Child =>
-    start(
-      'samples/dist/ledger-member.js',
-      `--self=${peers[id]}`,
-      `--directory=${folder}/${id}`,
-      '--http=localhost:0',
-      ...args,
-    );
+  const peers = nodes.addresses;
+  const member = (id: number, ...args: string[]) =>
+    nodes.serveSample(id, 'ledger-member', ['--http=localhost:0', ...args]);
   const pay = { from: 'ann', to: 'bob', amount: '100' };
 
   const alone = member(0, '--v1');
@@ -107,34 +101,39 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   const firstId = /^id: (.*)$/m.exec(await firstEvents('?last=100'))?.[1];
   expect(await firstEvents('', { 'last-event-id': firstId })).toMatch(/^data: {"offset":1,/);
   expect(await firstEvents('', { 'last-event-id': '1-0' })).toMatch(/^event: gap\ndata: .*INCARNATION_CHANGED/);
-  const firstJournal = start('samples/dist/ledger-journal.js', join(folder, 'journal'), `${peers[0]}`);
+  const firstJournal = start('samples/dist/ledger-journal.js', join(nodes.folder, 'journal'), `${peers[0]}`);
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);
 
   for (const address of peers.slice(1)) {
-    const tool = start('packages/cluster/dist/bin/cluster-tool.js', `${folder}/0/cluster`, 'add-member', address);
+    const tool = start(
+      'packages/cluster/dist/bin/cluster-tool.js',
+      nodes.directory(0, 'cluster'),
+      'add-member',
+      address,
+    );
     expect(await tool.ended).toMatchObject({ code: 0 });
   }
   const all = `--join=${peers[0]}`;
   const members = [alone, member(1, all, '--v1'), member(2, all, '--v1')];
   await wait(() => members.flatMap(({ stderr }) => stderr.match(/promotes member/g) ?? []).length >= 2, 'three voters');
   await Promise.all(members.map(urlOf));
-  start('samples/dist/ledger-journal.js', join(folder, 'journal'), peers.join());
+  start('samples/dist/ledger-journal.js', join(nodes.folder, 'journal'), peers.join());
 
   for (const [id, old] of members.entries()) {
     expect(await call(old, '/transfers', { ...pay, amount: '1' })).toEqual([200, { fee: '0' }]);
-    await stop(old);
+    await nodes.stop(id);
     members[id] = member(id, all);
     await urlOf(members[id]);
   }
-  const [first, second] = members as [Child, Child];
+  const second = members[1] as Child;
   const probe = { from: 'bob', to: 'bob', amount: '1' };
   let probeCount = 1;
   // The last member may not have announced its code yet.
   while (JSON.stringify(await call(second, '/transfers', probe)) === '[200,{"fee":"0"}]') {
     probeCount++;
   }
-  await stop(first);
+  await nodes.stop(0);
   expect(await call(second, '/transfers', pay, 'first')).toEqual([200, { fee: '0' }]);
   expect(await call(second, '/holds/long/capture', {})).toEqual([200, { fee: '0' }]);
   expect(await call(second, '/accounts')).toEqual([
@@ -159,9 +158,16 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
 });
 
 it('aeron-cluster dev runs its TypeScript', async () => {
-  const basePort = Number((await freeAddress()).split(':')[1]);
+  const basePort = Number(nodes.addresses[0]?.split(':')[1]);
   const source = join(ROOT, 'samples', 'src', 'ledger', 'ledger.ts');
-  const dev = start('packages/cluster/dist/bin/aeron-cluster.js', 'dev', source, '-n1', `-p${basePort}`, `-d${folder}`);
+  const dev = start(
+    'packages/cluster/dist/bin/aeron-cluster.js',
+    'dev',
+    source,
+    '-n1',
+    `-p${basePort}`,
+    `-d${nodes.directory(0)}`,
+  );
   await wait(() => dev.stdout.includes('member 0 leads'), 'a leader');
   await using ledger = await connect(v2, { peers: [`localhost:${basePort}`], connectTimeoutMs: LIMIT_MS });
   await ledger.open({ account: 'ann', amount: 5n });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three members and 1,000 clients on real sockets. Only directories and addresses differ from the defaults.
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -51,15 +51,11 @@ function processorMs({ pid }: Child): number {
 (process.platform === 'linux' ? it : it.skip)(
   '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
   async () => {
-    const memory = mkdtempSync('/dev/shm/aeron-many-');
-    const nodes = await ClusterNodes.plan({ parentFolder: tmpdir() });
+    await using nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasDriversInSharedMemory: true });
     try {
       const peers = nodes.addresses;
       const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
-      const members = nodes.memberIds.map((id) => {
-        const properties = { 'aeron.dir': join(memory, `member-${id}`) };
-        return nodes.serve(id, MEMBER, { peers, health: healths[id], properties, step: 1 });
-      });
+      const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, health: healths[id], step: 1 }));
       children.push(...members);
       const stateOf = (id: number) =>
         fetch(`http://${healths[id]}/ready`).then(
@@ -75,7 +71,7 @@ function processorMs({ pid }: Child): number {
       const groups = Array.from({ length: DRIVER_COUNT }, (_, id) =>
         start('many-clients.mjs', [`${CLIENT_COUNT / DRIVER_COUNT}`, ...peers], {
           ...process.env,
-          AERON_DIR: join(memory, `clients-${id}`),
+          AERON_DIR: join(nodes.driverFolder, `clients-${id}`),
         }),
       );
       const linesOf = ({ stdout }: Child): string[] => stdout.split('\n').slice(0, -1);
@@ -90,7 +86,7 @@ function processorMs({ pid }: Child): number {
       const busyMs = processorMs(leader);
       await sleep(IDLE_MS);
       const idleCores = (processorMs(leader) - busyMs) / IDLE_MS;
-      const sharedMemory = heldByLogs(join(memory, `member-${leaderId}`)).reduce((sum, length) => sum + length, 0);
+      const sharedMemory = heldByLogs(nodes.directory(leaderId, 'driver')).reduce((sum, length) => sum + length, 0);
       const after = await stateOf(leaderId);
       await nodes.kill(leaderId);
       const failoverMs = await callAll(2);
@@ -101,8 +97,6 @@ function processorMs({ pid }: Child): number {
       expect(results.sort((a, b) => a - b)).toEqual(Array.from({ length: 2 * CLIENT_COUNT }, (_, i) => i + 1));
     } finally {
       await Promise.all(children.map((child) => child.kill()));
-      rmSync(memory, { recursive: true, force: true });
-      await nodes.close();
     }
   },
   3 * LIMIT_MS,

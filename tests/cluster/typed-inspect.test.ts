@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Metrics, logs, traces, `inspect` and `compare`, on one member that runs meanwhile. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
@@ -15,31 +16,25 @@ const LONG_NOTE = 'x'.repeat(20_000);
 
 jest.setTimeout(LIMIT_MS);
 
-const root = mkdtempSync(join(tmpdir(), 'aeron-inspect-'));
-const directory = join(root, 'member');
+let nodes: ClusterNodes;
 let member: Child;
-let self: string;
+let directory: string;
 let health: string;
+let deployed: string;
+let changed: string;
 
 function moduleOf(name: string, expression: string): string {
-  const path = join(root, `${name}.mjs`);
+  const path = join(nodes.folder, `${name}.mjs`);
   const shop = pathToFileURL(join(__dirname, 'programs', 'shop.mjs'));
   writeFileSync(path, `import { shopWith } from '${shop}';\nexport const shop = ${expression};\n`);
   return path;
 }
 
-const deployed = moduleOf('deployed', 'shopWith(10)');
-const changed = moduleOf('changed', 'shopWith(11)');
-
 async function call(...request: unknown[]): Promise<{ outcome: unknown; spans: unknown[] }> {
   const outcomes = () => member.stdout.match(/(?<=^outcome ).*\n/gm) ?? [];
   const { length } = outcomes();
   member.process.stdin?.write(`${JSON.stringify(request)}\n`);
-  await until(
-    () => outcomes().length > length,
-    () => member.stderr,
-    LIMIT_MS / 2,
-  );
+  await nodes.until(() => outcomes().length > length, 'the outcome of a call', LIMIT_MS / 2);
   return JSON.parse(outcomes()[length] as string);
 }
 
@@ -49,8 +44,8 @@ async function tool(...args: string[]): Promise<[code: number | null, output: st
 }
 
 async function backUp(): Promise<void> {
-  const [host, port] = self.split(':');
-  expect((await tool(join(root, 'backup'), 'backup', `${host}:${Number(port) + 3}`))[0]).toBe(0);
+  const [, consensus] = nodes.endpoints[0] as [string, string];
+  expect((await tool(join(nodes.folder, 'backup'), 'backup', consensus))[0]).toBe(0);
 }
 
 async function records(place: string, ...args: string[]): Promise<Record<string, unknown>[]> {
@@ -60,17 +55,15 @@ async function records(place: string, ...args: string[]): Promise<Record<string,
 }
 
 beforeAll(async () => {
-  self = await freeAddress();
+  nodes = await ClusterNodes.plan({ count: 1, parentFolder: tmpdir(), environment: { SHOP_LOG: 'info' } });
+  directory = nodes.directory(0);
   health = await freeAddress();
-  const options = JSON.stringify({ self, directory, health, properties: { 'aeron.dir': join(root, 'driver') } });
-  const env = { ...process.env, SHOP_LOG: 'info' };
-  member = new Child(join(__dirname, 'programs', 'shop-member.mjs'), [options], { env });
+  member = nodes.serve(0, join(__dirname, 'programs', 'shop-member.mjs'), { health });
+  deployed = moduleOf('deployed', 'shopWith(10)');
+  changed = moduleOf('changed', 'shopWith(11)');
 });
 
-afterAll(async () => {
-  await member.kill();
-  rmSync(root, { recursive: true, force: true });
-});
+afterAll(() => nodes.close());
 
 it('handlers log, and a trace goes from the client into them', async () => {
   expect(await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' })).toEqual({
@@ -145,7 +138,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
 });
 
 it('the logs of handlers go to standard error, and a reader that leaves ends the tool @nightly', async () => {
-  const scratch = join(root, 'scratch');
+  const scratch = join(nodes.folder, 'scratch');
   const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
   const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });
   const { code, stdout, stderr } = await start().ended;
@@ -170,7 +163,7 @@ it('a replay records no spans if the module of the service sets up tracing @nigh
 });
 
 it('compare names the first difference in a backup, and tries new migrations', async () => {
-  const backup = join(root, 'backup');
+  const backup = join(nodes.folder, 'backup');
   await backUp();
   expect(await tool(backup, 'compare', changed, deployed)).toEqual([
     1,
@@ -197,9 +190,9 @@ it('compare names the first difference in a backup, and tries new migrations', a
   ]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=7 /)]);
 
-  expect(await tool(root, 'compare', deployed)).toEqual([2, expect.stringContaining('expected the directory')]);
+  expect(await tool(nodes.folder, 'compare', deployed)).toEqual([2, expect.stringContaining('expected the directory')]);
 
-  const damaged = join(root, 'damaged');
+  const damaged = join(nodes.folder, 'damaged');
   cpSync(backup, damaged, { recursive: true });
   for (const name of readdirSync(join(damaged, 'archive')).filter((each) => each.endsWith('.part'))) {
     const path = join(damaged, 'archive', name);

@@ -2,20 +2,21 @@
 /** Typed services with millions of rows, in real processes with default settings. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterTool } from '@aeron/cluster';
 import { connect } from '@aeron/typed';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
-import { Child } from '../support/child.ts';
+import type { Child } from '../support/child.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { freeAddress } from '../support/ports.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
-import { until } from '../support/until.ts';
 
 useShippedTimeouts();
 
 const ROOT = join(__dirname, '..', '..');
+const MEMBER = join(__dirname, 'programs', 'large-member.mjs');
 const LIMIT_MS = 600_000;
 const PATIENT = { timeoutMs: LIMIT_MS };
 const ORDER_COUNT = 1_000_000;
@@ -23,29 +24,16 @@ const MAX_RESIDENT_MIB = 500;
 
 jest.setTimeout(3 * LIMIT_MS);
 
-let folder: string;
-let children: Child[];
+let nodes: ClusterNodes;
 
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'aeron-large-'));
-  children = [];
+beforeEach(async () => {
+  nodes = await ClusterNodes.plan({ parentFolder: tmpdir(), hasShippedDriverDirectories: true });
 });
 
 afterEach(async () => {
-  await Promise.all(children.map(stop));
-  rmSync(folder, { recursive: true, force: true });
+  await nodes.stopAll();
+  await nodes.close();
 });
-
-function start(program: string, ...args: string[]): Child {
-  const child = new Child(join(ROOT, program), args);
-  children.push(child);
-  return child;
-}
-
-function stop(child: Child): Promise<unknown> {
-  child.signal('SIGTERM');
-  return child.ended;
-}
 
 async function snapshot(directory: string): Promise<boolean> {
   const tool = new ClusterTool(join(directory, 'cluster'), { print: () => undefined, timeoutNs: '600s' });
@@ -58,15 +46,15 @@ function peakMiB({ pid }: Child): number {
 }
 
 (process.platform === 'linux' ? it : it.skip)('a million resting orders take at most 500 MiB', async () => {
+  const { folder } = nodes;
   const newKey = (...args: string[]) =>
     execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });
   newKey('node0.key', '--role', 'member');
   newKey('operator.key', '--role', 'client');
-  const [self, http] = [await freeAddress(), await freeAddress()];
-  const [directory, securityPeersFile] = [join(folder, 'member'), join(folder, 'peers.txt')];
+  const [self, http] = [nodes.addresses[0] as string, await freeAddress()];
+  const securityPeersFile = join(folder, 'peers.txt');
   const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
-  const startMember = () =>
-    start('samples/dist/exchange-member.js', `--self=${self}`, `--directory=${directory}`, `--http=${http}`, ...keys);
+  const startMember = () => nodes.serveSample(0, 'exchange-member', [`--http=${http}`, ...keys]);
   const securityKeyFile = join(folder, 'operator.key');
   const newClient = () =>
     connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
@@ -97,9 +85,9 @@ function peakMiB({ pid }: Child): number {
     });
     await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), PATIENT));
   }
-  await until(() => snapshot(directory), 'a snapshot', LIMIT_MS);
+  await nodes.until(() => snapshot(nodes.directory(0)), 'a snapshot', LIMIT_MS);
   const filledMiB = peakMiB(first);
-  await stop(first);
+  await nodes.stop(0);
 
   const second = startMember();
   await using exchange = await newClient();
@@ -117,32 +105,18 @@ function peakMiB({ pid }: Child): number {
 });
 
 it('three members with three million rows start again from their snapshots', async () => {
-  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
-  const directories = peers.map((_, id) => join(folder, `${id}`));
-  const startMember = (id: number, fill = 0): Child =>
-    start(
-      'tests/cluster/programs/large-member.mjs',
-      JSON.stringify({ self: peers[id], peers, directory: directories[id], fill }),
-    );
-  const wait = (condition: () => unknown) =>
-    until(
-      () => {
-        expect(members.filter(({ isRunning }) => !isRunning).map(({ stderr }) => stderr)).toEqual([]);
-        return condition();
-      },
-      () => members.map(({ stdout, stderr }) => stdout + stderr).join('\n---\n'),
-      LIMIT_MS,
-    );
+  const directories = nodes.memberIds.map((id) => nodes.directory(id));
+  const startMember = (id: number, fill = 0) => nodes.serve(id, MEMBER, { peers: nodes.addresses, fill });
   const hasAllRows = ({ stdout }: Child) => stdout.includes('rows: 3000000 order-2999999\n');
   const snapshotPosition = (directory: string) =>
     new ClusterTool(join(directory, 'cluster')).recordingLog().findLast(({ type }) => type === 'SNAPSHOT')?.logPosition;
 
-  let members = [startMember(0, 3_000_000), startMember(1), startMember(2)];
-  await wait(() => members.some(hasAllRows));
-  await wait(async () => (await Promise.all(directories.map(snapshot))).includes(true));
-  await wait(() => directories.every(snapshotPosition));
-  await Promise.all(members.map((member) => member.kill()));
+  const filled = [startMember(0, 3_000_000), startMember(1), startMember(2)];
+  await nodes.until(() => filled.some(hasAllRows), 'all rows', LIMIT_MS);
+  await nodes.until(async () => (await Promise.all(directories.map(snapshot))).includes(true), 'a snapshot', LIMIT_MS);
+  await nodes.until(() => directories.every(snapshotPosition), 'the snapshots of all members', LIMIT_MS);
+  await Promise.all(nodes.memberIds.map((id) => nodes.kill(id)));
 
-  members = peers.map((_, id) => startMember(id));
-  await wait(() => members.every(hasAllRows));
+  const restarted = nodes.memberIds.map((id) => startMember(id));
+  await nodes.until(() => restarted.every(hasAllRows), 'all rows after the restart', LIMIT_MS);
 });

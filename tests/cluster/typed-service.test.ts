@@ -1,49 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `serve` and `connect` in real processes. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, defineService, type KeyFileOptions, serve } from '@aeron/typed';
+import { connect, defineService, serve } from '@aeron/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
-import { freeAddress } from '../support/ports.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { until } from '../support/until.ts';
 
 /** Only ends a test that hangs. */
 const LIMIT_MS = 300_000;
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
+const MEMBER = join(__dirname, 'programs', 'typed-member.mjs');
 const CLUSTER_TOOL = join(__dirname, '../../packages/cluster/dist/bin/cluster-tool.js');
+const SMALL = {
+  'aeron.term.buffer.length': '1m',
+  'aeron.ipc.term.buffer.length': '1m',
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+  'aeron.archive.segment.file.length': '1m',
+  'aeron.archive.low.storage.space.threshold': '1m',
+};
 
 jest.setTimeout(LIMIT_MS);
 
-const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-typed-'));
 const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
 const children: Child[] = [];
 
-afterAll(async () => {
-  await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => Promise.all(children.map((child) => child.kill())));
 
-function propertiesOf(directory: string) {
-  return {
-    'aeron.dir': join(directory, 'driver'),
-    'aeron.term.buffer.length': '1m',
-    'aeron.ipc.term.buffer.length': '1m',
-    'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
-    'aeron.archive.segment.file.length': '1m',
-    'aeron.archive.low.storage.space.threshold': '1m',
-  };
-}
+const plan = (count: number) => ClusterNodes.plan({ count, properties: SMALL });
 
-function start(peers: readonly string[], id: number, step = 1, keys: KeyFileOptions = {}): Child {
-  const directory = join(folder, `${peers[id]}`.replace(':', '-'));
-  const properties = propertiesOf(directory);
-  const options = JSON.stringify({ self: peers[id], peers, directory, properties, step, ...keys });
-  const child = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
-  children.push(child);
-  return child;
+/** The options of `serve` for a member that runs in the process of the test. */
+function optionsOf(nodes: ClusterNodes, id: number) {
+  const properties = { ...nodes.properties, 'aeron.dir': nodes.directory(id, 'driver') };
+  return { self: nodes.addresses[id] as string, directory: nodes.directory(id), properties };
 }
 
 const printed = (child: Child, pattern: RegExp) =>
@@ -54,21 +45,22 @@ const printed = (child: Child, pattern: RegExp) =>
   );
 
 it('three members repair one that goes wrong, count each call once through a kill, and end in order', async () => {
-  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
-  const members = peers.map((_, id) => start(peers, id));
+  await using nodes = await plan(3);
+  const peers = nodes.addresses;
+  const members = nodes.memberIds.map((id) => nodes.serve(id, MEMBER, { peers, step: 1 }));
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
   const add = () => client.add(undefined, { timeoutMs: LIMIT_MS });
-  const leader = () => members[client.cluster.session?.leaderMemberId ?? 0] as Child;
+  const leaderId = () => client.cluster.session?.leaderMemberId ?? 0;
   await Promise.all(members.map((member) => printed(member, /follows member|leads/)));
 
-  const faulty = members.find((member) => member !== leader()) as Child;
+  const faulty = members.find((_, id) => id !== leaderId()) as Child;
   faulty.process.stdin?.write('glitch\n');
   await printed(faulty, /goes wrong/);
   await add();
   await printed(faulty, /has diverged[\s\S]*(follows member|leads)/);
 
   const calls = Array.from({ length: 500 }, add);
-  await leader().kill();
+  await nodes.kill(leaderId());
   expect(await Promise.all(calls)).toEqual(calls.map((_, index) => index + 2));
   await client.close();
   for (const member of members.filter(({ isRunning }) => isRunning)) {
@@ -80,10 +72,10 @@ it('three members repair one that goes wrong, count each call once through a kil
 
 it('by default a member and a client have short terms, which carry the longest value @nightly', async () => {
   const mirror = defineService({ version: 1 }).command('echo', v.string(), (_, text) => text);
-  const [self, directory] = [await freeAddress(), join(folder, 'defaults')];
-  const properties = { 'aeron.dir': join(directory, 'driver'), 'aeron.archive.low.storage.space.threshold': '1m' };
-  await using _member = await serve(mirror, { self, directory, properties });
-  await using client = await connect(mirror, { peers: [self], connectTimeoutMs: LIMIT_MS });
+  const properties = { 'aeron.archive.low.storage.space.threshold': '1m' };
+  await using nodes = await ClusterNodes.plan({ count: 1, properties });
+  await using _member = await serve(mirror, optionsOf(nodes, 0));
+  await using client = await connect(mirror, { peers: nodes.addresses, connectTimeoutMs: LIMIT_MS });
   const text = 'x'.repeat(499_990);
   expect(await client.echo(text, { timeoutMs: LIMIT_MS })).toBe(text);
 
@@ -92,19 +84,20 @@ it('by default a member and a client have short terms, which carry the longest v
     const lengthOf = (name: string) => statSync(join(driver, kind, name), { throwIfNoEntry: false })?.size ?? 0;
     return Math.floor(Math.max(...readdirSync(join(driver, kind)).map(lengthOf)) / 3 / 1024 ** 2);
   };
-  const drivers = [properties['aeron.dir'], client.cluster.aeron.aeronDirectory];
+  const drivers = [nodes.directory(0, 'driver'), client.cluster.aeron.aeronDirectory];
   expect(drivers.map((driver) => longestTermMib(driver, 'publications'))).toEqual([16, 4]);
   expect(drivers.map((driver) => longestTermMib(driver, 'images'))).toEqual([4, 4]);
 });
 
 it('clients with equal settings share a driver until the last one closes', async () => {
-  const [self, directory] = [await freeAddress(), join(folder, 'shared')];
-  await using _member = await serve(counter, { self, directory, properties: propertiesOf(directory) });
-  const open = (properties = {}) => connect(counter, { peers: [self], connectTimeoutMs: LIMIT_MS, properties });
+  await using nodes = await plan(1);
+  const peers = nodes.addresses;
+  await using _member = await serve(counter, optionsOf(nodes, 0));
+  const open = (properties = {}) => connect(counter, { peers, connectTimeoutMs: LIMIT_MS, properties });
   const [first, second, other] = await Promise.all([open(), open(), open({ 'aeron.term.buffer.length': '1m' })]);
   const { aeronDirectory } = first.cluster.aeron;
   expect([second, other].map(({ cluster }) => cluster.aeron.aeronDirectory === aeronDirectory)).toEqual([true, false]);
-  expect(first.cluster.config.settings.replyEndpoints).toBe(`0=${self}`);
+  expect(first.cluster.config.settings.replyEndpoints).toBe(`0=${peers[0]}`);
   await Promise.all([first.close(), first.close(), other.close()]);
   expect(await second.add(undefined, { timeoutMs: LIMIT_MS })).toBe(0);
   await second.close();
@@ -112,15 +105,19 @@ it('clients with equal settings share a driver until the last one closes', async
 });
 
 it('a single member that was killed ends its process rather than replay with a changed constant', async () => {
-  const peers = [await freeAddress()];
-  const first = start(peers, 0);
+  await using nodes = await plan(1);
+  const peers = nodes.addresses;
+  nodes.serve(0, MEMBER, { peers, step: 1 });
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS });
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
-  await first.kill();
-  expect(await start(peers, 0, 2).ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
+  await nodes.kill(0);
+  const changed = nodes.serve(0, MEMBER, { peers, step: 2 });
+  expect(await changed.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('other results') });
 });
 
 it('a member with keys serves clients and backups with a trusted key, and no others @nightly', async () => {
+  await using nodes = await plan(1);
+  const { folder, addresses: peers } = nodes;
   const securityPeersFile = join(folder, 'peers.txt');
   const keysOf = (name: string, role: string) => {
     const securityKeyFile = join(folder, `${name}.key`);
@@ -132,55 +129,46 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
     keysOf('shop', 'client'),
     keysOf('backup', 'replica'),
   ];
-  const peers = [await freeAddress()];
-  const member = start(peers, 0, 1, memberKeys);
+  nodes.serve(0, MEMBER, { peers, step: 1, ...memberKeys });
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
   await expect(connect(counter, { peers, connectTimeoutMs: 2000, messageTimeoutNs: '2s' })).rejects.toThrow();
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await expect(connect(counter, { peers, aeronDirectoryName: folder, ...clientKeys })).rejects.toThrow('runs already');
 
-  const [host, port] = `${peers[0]}`.split(':');
+  const [, consensus] = nodes.endpoints[0] as [string, string];
   const settings = [`key.file=${backupKeys.securityKeyFile}`, `peers.file=${securityPeersFile}`].flatMap((each) => [
     '-D',
     `aeron.security.${each}`,
   ]);
-  const backup = new Child(CLUSTER_TOOL, [
-    join(folder, 'backup'),
-    'backup',
-    `${host}:${Number(port) + 3}`,
-    ...settings,
-  ]);
+  const backup = new Child(CLUSTER_TOOL, [join(folder, 'backup'), 'backup', consensus, ...settings]);
   children.push(backup);
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
-  await member.kill();
 });
 
 it('serve tells why a member is refused, also if its service first notices the end of the media driver @nightly', async () => {
-  const [initialMember, self] = [await freeAddress(), await freeAddress()];
-  const member = start([initialMember], 0);
-  await printed(member, /leads/);
-  const directory = join(folder, 'refused');
-  const properties = propertiesOf(directory);
+  await using nodes = await plan(2);
+  await printed(nodes.serve(0, MEMBER, { step: 1 }), /leads/);
   const errors: string[] = [];
   const serving = serve(counter, {
-    self,
-    join: initialMember,
-    directory,
-    properties,
+    ...optionsOf(nodes, 1),
+    join: nodes.addresses[0] as string,
     errorHandler: (e) => errors.push(`${e}`),
   });
   const refusal = serving.catch((error) => `${error}`);
-  await until(() => existsSync(join(directory, 'cluster', 'cluster-mark.dat')), 'the module to start', LIMIT_MS);
+  await until(
+    () => existsSync(join(nodes.directory(1, 'cluster'), 'cluster-mark.dat')),
+    'the module to start',
+    LIMIT_MS,
+  );
   // A busy event loop. Its timers run next, and only then the messages of the member's thread.
   await new Promise(setImmediate);
-  for (const endMs = Date.now() + LIMIT_MS; existsSync(properties['aeron.dir']) && Date.now() < endMs; ) {
+  for (const endMs = Date.now() + LIMIT_MS; existsSync(nodes.directory(1, 'driver')) && Date.now() < endMs; ) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   }
   expect([await refusal, errors.filter((text) => text.includes('shutdown'))]).toEqual([
     expect.stringContaining('first run: cluster-tool'),
     [],
   ]);
-  await member.kill();
 });
 
 it.each([
@@ -189,5 +177,6 @@ it.each([
   [{ self: 'a' }, 'address=a'],
   [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],
 ])('serve refuses %j', async (options, problem) => {
-  await expect(serve(counter, { ...options, directory: folder })).rejects.toThrow(problem);
+  await using nodes = await plan(0);
+  await expect(serve(counter, { ...options, directory: nodes.folder })).rejects.toThrow(problem);
 });

@@ -20,7 +20,8 @@ const PROGRAM = fileURLToPath(new URL('../../packages/cluster/dist/bin/aeron-clu
 const TOPICS_PROGRAM = fileURLToPath(new URL('../../packages/topics/dist/bin/aeron-topics.js', import.meta.url));
 const AERONMD = fileURLToPath(new URL('../../packages/driver/dist/bin/aeronmd.js', import.meta.url));
 const SERVICE = fileURLToPath(new URL('../system/programs/ledger-service.mjs', import.meta.url));
-const SHARED_MEMORY = '/dev/shm';
+const SAMPLES = fileURLToPath(new URL('../../samples/dist', import.meta.url));
+const SHARED_MEMORY = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 /** Where ingress, consensus, log, catch-up and archive lie above the address of a member, as `serve` has them. */
 const PORT_OFFSETS = [2, 3, 4, 5, 1];
 /** Only ends a test that hangs. */
@@ -56,6 +57,8 @@ export interface ClusterNodesOptions {
   readonly environment?: Properties;
   /** Where the files go. Default: shared memory. */
   readonly parentFolder?: string;
+  /** Keeps the driver directories in shared memory although `parentFolder` is on a disk, as a measurement needs. */
+  readonly hasDriversInSharedMemory?: boolean;
   /**
    * Lets the nodes of `serve` and `serveTopics` choose their driver directories, as in production. `status` can't read
    * such a node, and only an orderly stop deletes the directory. Default: the directory lies in `folder`.
@@ -65,7 +68,7 @@ export interface ClusterNodesOptions {
   readonly launcher?: Launcher;
 }
 
-/** Starts a node by `runProgram`, `serveTopics`, `serve`, `run` or `attach`. */
+/** Starts a node by `runProgram`, `serveTopics`, `serveSample`, `serve`, `run` or `attach`. */
 export type Launcher = (nodes: ClusterNodes, memberId: number) => Promise<void>;
 
 /** The parts of a node that run in a process which `ClusterNodes` has not started, such as a JVM. */
@@ -84,10 +87,12 @@ interface RunningNode {
 export class ClusterNodes implements AsyncDisposable {
   /** For each member: the address by which `serve` knows it. */
   readonly addresses: string[] = [];
-  /** Contains everything that the processes write. */
+  /** Contains everything that the processes write, unless an option puts the driver directories elsewhere. */
   readonly folder: string;
   /** Where the services write their ledgers. */
   readonly ledgerFolder: string;
+  /** Contains the driver directories. It is `folder`, unless `hasDriversInSharedMemory` is set. */
+  readonly driverFolder: string;
   readonly #options: ClusterNodesOptions;
   readonly #nodes = new Map<number, RunningNode>();
   readonly #children: Child[] = [];
@@ -95,9 +100,12 @@ export class ClusterNodes implements AsyncDisposable {
   #clientDriver: Promise<string> | undefined;
 
   private constructor(options: ClusterNodesOptions) {
-    const { parentFolder = existsSync(SHARED_MEMORY) ? SHARED_MEMORY : tmpdir() } = options;
+    const { parentFolder = SHARED_MEMORY, hasDriversInSharedMemory } = options;
     this.#options = options;
     this.folder = mkdtempSync(join(parentFolder, 'aeron-cluster-test-'));
+    this.driverFolder = hasDriversInSharedMemory
+      ? mkdtempSync(join(SHARED_MEMORY, 'aeron-cluster-test-'))
+      : this.folder;
     this.ledgerFolder = join(this.folder, 'ledgers');
     mkdirSync(this.ledgerFolder);
   }
@@ -158,9 +166,9 @@ export class ClusterNodes implements AsyncDisposable {
     return this.addresses.push(await freeAddress()) - 1;
   }
 
-  /** Without a part, the directory that contains all three. */
+  /** Without a part, the directory that contains all parts that lie in `folder`. */
   directory(memberId: number, part: 'driver' | 'archive' | 'cluster' | '' = ''): string {
-    return join(this.folder, `node${memberId}`, part);
+    return join(part === 'driver' ? this.driverFolder : this.folder, `node${memberId}`, part);
   }
 
   /** Starts the nodes that do not run. */
@@ -192,11 +200,18 @@ export class ClusterNodes implements AsyncDisposable {
    * @param program path of `aeron-topics`, if the node is to run another build.
    */
   serveTopics(memberId: number, args: readonly string[] = [], program = TOPICS_PROGRAM): Child {
-    const place = [`--self=${this.addresses[memberId]}`, `--directory=${this.directory(memberId)}`];
     const isInitialMember = !args.some((arg) => arg.startsWith('--join'));
     const peers = isInitialMember && this.addresses.length > 1 ? [`--peers=${this.addresses}`] : [];
     const defines = definesOf(this.#serveProperties(memberId));
-    return this.run(memberId, program, ['serve', ...place, ...peers, ...defines, ...args]);
+    return this.run(memberId, program, ['serve', ...this.#placeArgs(memberId), ...peers, ...defines, ...args]);
+  }
+
+  /**
+   * Runs a program of the samples as a node, and does not wait. It chooses its driver directory, which only an orderly
+   * stop deletes.
+   */
+  serveSample(memberId: number, name: 'ledger-member' | 'exchange-member', args: readonly string[]): Child {
+    return this.run(memberId, join(SAMPLES, `${name}.js`), [...this.#placeArgs(memberId), ...args]);
   }
 
   /**
@@ -279,7 +294,7 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** Deletes all files of a node that does not run. */
   wipe(memberId: number): void {
-    rmSync(this.directory(memberId), { recursive: true, force: true });
+    remove(this.directory(memberId), this.directory(memberId, 'driver'));
   }
 
   /** @returns undefined unless the node runs. */
@@ -359,11 +374,15 @@ export class ClusterNodes implements AsyncDisposable {
     await Promise.allSettled(this.#clients.map((client) => client.close()));
     await Promise.allSettled(this.runningIds.map((memberId) => this.kill(memberId)));
     await Promise.all(this.#children.map((child) => child.kill()));
-    rmSync(this.folder, { recursive: true, force: true });
+    remove(this.folder, this.driverFolder);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #placeArgs(memberId: number): string[] {
+    return [`--self=${this.addresses[memberId]}`, `--directory=${this.directory(memberId)}`];
   }
 
   #serveProperties(memberId: number): Properties {
@@ -409,4 +428,10 @@ export class ClusterNodes implements AsyncDisposable {
 
 function definesOf(properties: Properties): string[] {
   return Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
+}
+
+function remove(...paths: string[]): void {
+  for (const path of paths) {
+    rmSync(path, { recursive: true, force: true });
+  }
 }

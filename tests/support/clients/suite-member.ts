@@ -8,6 +8,7 @@ const options = JSON.parse(process.argv[2] ?? '');
 const properties = {
   'aeron.dir': `${options.directory}-driver`,
   'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+  ...options.properties,
 };
 const member = await serve(shop, { ...options, properties });
 console.log(`url=${member.gatewayUrl}`);
