@@ -57,7 +57,7 @@ function Archive({ scene, driver, archive }: { scene: Scene; driver: DriverState
         />
         <Plot scene={scene} title="Free disk space" lines={{ free: series('free') }} format={bytesText} />
         <Info
-          details={{
+          info={{
             Recorded: sizeText(archive.recordedBytes),
             'Disk full in':
               freeBytes !== null && written.rate > 0 ? durationText((1000 * freeBytes) / written.rate) : '–',

@@ -97,7 +97,7 @@ function Member({ driver, member, phase }: { driver: DriverState; member: Member
         <span class="badge">{phase}</span>
       </header>
       <Info
-        details={{
+        info={{
           Term: member.termId,
           Appended: member.appendPosition ?? '–',
           Committed: member.commit.value,

@@ -29,7 +29,7 @@ function Driver({ scene, driver }: { scene: Scene; driver: DriverState }) {
   return (
     <>
       <Info
-        details={{
+        info={{
           Process: String(driver.pid),
           Version: driver.version,
           Publications: driver.publications.length,

@@ -29,9 +29,9 @@ import { listRecordings } from './recording/list-recordings.ts';
 import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
 import {
   addRecordedPublication,
-  type RecordedPublication,
   type ExtendOptions,
   extendRecording,
+  type RecordedPublication,
 } from './recording/recorded-publication.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
 import { RecordingPos } from './recording/recording-pos.ts';

@@ -63,7 +63,7 @@ export function FlowDetail({ scene, flow, onClose }: { scene: Scene; flow: Flow;
         <Plot scene={scene} title="Rate" lines={{ rate: `flow ${flow.key} rate` }} format={rateText} />
         <Plot scene={scene} title="Backlog" lines={{ backlog: `flow ${flow.key} backlog` }} format={bytesText} />
         <Info
-          details={{
+          info={{
             Session: String(source.sessionId),
             Memory: memories.length === 0 ? undefined : bytesText(memories.reduce((sum, bytes) => sum + bytes)),
             'Back-pressured':

@@ -13,7 +13,7 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
-import { recordingRewritten, recordingNotFound } from './follow-error.ts';
+import { recordingNotFound, recordingRewritten } from './follow-error.ts';
 import { type FollowListener, type LiveChannel, RecordingFollower } from './follow-recording.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } from './recording-messages.ts';

@@ -21,7 +21,7 @@ import { FROM_START } from '../control/replay-params.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure, recordingRewritten, recordingNotFound } from './follow-error.ts';
+import { FollowError, finalFailure, recordingNotFound, recordingRewritten } from './follow-error.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
