@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Operational failures. Test their `code`, never their class: codes also work if a package is installed twice. */
+/**
+ * The errors for operational failures. Test an error's `code`, never its class, because codes also work if a package is
+ * installed twice.
+ */
 
 import { widenTexts } from './widen-texts.ts';
 
@@ -176,7 +179,7 @@ export class AeronError extends Error {
   readonly code: AeronErrorCode;
   readonly category: ErrorCategory;
 
-  /** @param options `category` defaults to that of the code. */
+  /** @param options if it has no `category`, the default category of `code` is used. */
   constructor(code: AeronErrorCode, message: string, options: AeronErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
@@ -190,7 +193,8 @@ export class AeronError extends Error {
 }
 
 /**
- * Whether `error` is an AeronError, with this code if one is given. Also works for errors from another installed copy.
+ * Whether `error` is an AeronError, and has this code if one is given. It also recognises errors from another installed
+ * copy of this package.
  */
 export function isAeronError(error: unknown, code?: AeronErrorCode): error is AeronError {
   if (!(error instanceof Error) || !('code' in error) || !('category' in error)) {
@@ -203,7 +207,7 @@ export function isAeronError(error: unknown, code?: AeronErrorCode): error is Ae
 export class ConfigurationError extends AeronError {
   override readonly name = 'ConfigurationError';
 
-  /** @param message names the settings as the user wrote them, and their values. */
+  /** @param message the text of the error. It should name the settings as the user wrote them, and their values. */
   constructor(message: string, options: AeronErrorOptions = {}) {
     super('CONFIGURATION', message, options);
   }
@@ -211,7 +215,7 @@ export class ConfigurationError extends AeronError {
 
 /** Options of an AgentTerminationError. */
 export interface AgentTerminationOptions extends AeronErrorOptions {
-  /** Whether the termination was requested. Then the error handler does not get it. */
+  /** Whether the termination was requested. If so, the error is not passed to the error handler. */
   readonly isExpected?: boolean;
 }
 
@@ -238,7 +242,10 @@ export function assert(condition: boolean, message: string): asserts condition {
   }
 }
 
-/** For an impossible case in an expression. Unlike `assert`, it costs no call while all is well. */
+/**
+ * Throws an assertion error. Use it for an impossible case inside an expression. Unlike `assert`, it is called only on
+ * failure, so the normal path costs no call.
+ */
 export function fail(message: string): never {
   throw new AssertionError(message);
 }
@@ -250,7 +257,10 @@ export function toError(thrown: unknown): Error {
     : new AeronError('AERON', `thrown value is not an Error: ${describeThrown(thrown)}`, { cause: thrown });
 }
 
-/** `String` throws for an object without a usable `toString`, and error handling must not fail. */
+/**
+ * Converts a thrown value to text, and never throws itself. `String` alone would throw for an object without a usable
+ * `toString`.
+ */
 export function describeThrown(thrown: unknown): string {
   try {
     return String(thrown);

@@ -1,33 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a batch
- * begin, and their names. This is all that the consensus module knows of that format; `envelope.ts` of
- * `@aeron/services` has the rest. The bytes come from clients, and can be anything.
+ * Finds where the calls of a batch begin, and what their names are, without decoding the MessagePack messages of typed
+ * services. The leader needs this for admission, and it is all that the consensus module knows of the format. The rest
+ * is in `envelope.ts` of `@aeron/services`. The bytes come from clients, so they can be anything.
  */
 import { fnv1a } from './replicated-hashes.ts';
 
-/** `envelope.ts` has the same numbers. A test compares them. */
+/** The type codes of a command and a query. `envelope.ts` defines the same numbers, and a test compares them. */
 const COMMAND_TYPE = 1;
 const QUERY_TYPE = 2;
-/** A longer batch is invalid. */
+/** The most calls that a batch may have. A longer batch is invalid. */
 const MAX_COMMAND_COUNT = 1000;
-/** The most that `putBatchHeader` writes. */
+/** The most bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The kind of a message that has no readable name. */
 const ODD_KIND = -1;
-/** The fields between the type and the name. */
+/** The number of fields between the type and the name of a call. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
 
-/** Bytes after the marker, for the markers from 0xc0 to 0xdf. */
+/** For each MessagePack marker from 0xc0 to 0xdf, the fixed number of bytes that follow the marker. */
 const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
-/** The number of those bytes that hold a length or a count. */
+/** For the same markers, how many of those fixed bytes hold a length or a count. */
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
 /**
  * Steps over MessagePack values without decoding them.
  *
- * @returns the offset behind `count` values. It is beyond `end` if the bytes lack something that they announce.
+ * @returns the offset just after `count` values. It is greater than `end` if the values are cut off.
  */
 export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
   let position = offset;
@@ -50,7 +50,7 @@ export function skipPackedValues(bytes: Uint8Array, offset: number, end: number,
   return missingCount === 0 ? position : end + 1;
 }
 
-/** @returns 0 unless an array begins with this marker. */
+/** @returns the length of the array header that begins with this marker; 0 if the marker begins no array. */
 function arrayHeaderLength(marker = 0): number {
   return marker >= 0x90 && marker < 0xa0 ? 1 : marker === 0xdc ? 3 : marker === 0xdd ? 5 : 0;
 }
@@ -78,7 +78,11 @@ export function callEnd(bytes: Uint8Array, offset: number, end: number): number 
   return Math.min(skipPackedValues(bytes, offset, end, 1), end);
 }
 
-/** Writes the shortest form, so that a part of a batch is never longer than the batch. @returns the length. */
+/**
+ * Writes the header of a batch of `count` calls. It uses the shortest form, so that a part of a split batch is never
+ * longer than the original batch.
+ * @returns the length of the header.
+ */
 export function putBatchHeader(bytes: Uint8Array, count: number): number {
   if (count < 16) {
     bytes[0] = 0x90 + count;
@@ -91,8 +95,8 @@ export function putBatchHeader(bytes: Uint8Array, count: number): number {
 }
 
 /**
- * @returns the key under which a service reports the price of the call at this offset; undefined if the call runs no
- * handler, such as a read of events.
+ * @returns the kind of the call at this offset, which is the key under which a service reports what such calls cost;
+ * undefined if the call runs no handler, such as a read of events.
  */
 export function callKind(bytes: Uint8Array, offset: number, end: number): number | undefined {
   const typeOffset = offset + arrayHeaderLength(bytes[offset]);
@@ -109,7 +113,7 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
     end,
     type === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
   );
-  position += arrayHeaderLength(bytes[position]); // a name can come with its traceparent
+  position += arrayHeaderLength(bytes[position]); // The name may be wrapped in an array, together with a traceparent.
   const marker = bytes[position] ?? 0;
   const headerLength = marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
   const nameEnd = skipPackedValues(bytes, position, end, 1);

@@ -3,7 +3,10 @@
 
 export const MAX_NAME_LENGTH = 255;
 
-/** A name must come back unchanged from a snapshot, so it may hold no lone surrogate and no byte order mark. */
+/**
+ * Whether a value is a valid name. A name must come back unchanged from a snapshot, so it may hold no lone surrogate
+ * and no byte order mark.
+ */
 export function isName(value: unknown): boolean {
   return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(value);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A module of Node, or undefined in a browser. Unlike an import, this asks no bundler for a polyfill.
+ * Returns a built-in module of Node, or undefined in a browser. Unlike an import, this does not make a bundler look for
+ * a polyfill.
  *
  * @typeParam Module the members that the caller uses.
  */

@@ -7,17 +7,17 @@
 import { AeronError } from './aeron-error.ts';
 
 /**
- * A number in the unit that the name of the option has, or else in ms. Or a text with a unit: `'500ms'`, `'30s'`,
- * `'15m'`, `'12h'`, `'7d'`.
+ * A length of time. It is either a text with a unit (`'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`) or a number. A
+ * number has the unit in the option's name, or is in ms if the name has no unit.
  */
 export type Duration = number | string;
 
 /** A number of bytes, or a text such as `'64k'`, `'8m'` or `'10g'`. */
 export type Size = number | string;
 
-/** Completes "expected …" in an error. */
+/** Describes a valid duration. Error messages put it after the word "expected". */
 export const DURATION_FORMS: string = 'a duration such as 500ms or 7d (ns, us, ms, s, m, h, d)';
-/** Completes "expected …" in an error. */
+/** Describes a valid size. Error messages put it after the word "expected". */
 export const SIZE_FORMS: string = 'a size such as 4096, 64k, 8m or 1g';
 
 const SIZE_UNITS = [
@@ -33,7 +33,7 @@ const DURATION_UNITS = [
   ['ns', 1],
 ] as const;
 
-/** Java Aeron lacks these, so no text that we format has them. */
+/** Units that we parse but never write, because Java Aeron does not know them. */
 const LONG_DURATION_UNITS = [
   ['d', 86_400e9],
   ['h', 3600e9],
@@ -73,8 +73,8 @@ export function parseDurationNs(text: string): number | undefined {
 }
 
 /**
- * As `parseDurationNs`, but the result and a number without a unit are ms. A part of a ms counts as a whole one, so
- * that no limit becomes 0.
+ * As `parseDurationNs`, but the result is in ms, and so is a number without a unit. The result is rounded up, so that a
+ * short limit does not become 0.
  */
 export function parseDurationMs(text: string): number | undefined {
   const durationNs = parseDurationNs(/^\d+$/.test(text) ? `${text}ms` : text);
@@ -82,24 +82,24 @@ export function parseDurationMs(text: string): number | undefined {
 }
 
 /**
- * Reads an option of a call that is counted in ms. The caller checks the range of a number.
+ * Converts a duration option to ms. A number is returned as it is, so the caller must check its range.
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed text.
  */
 export function millisecondsOf(name: string, given: Duration): number;
-/** Leaves an absent option absent. */
+/** As above, but returns undefined if the option is absent. */
 export function millisecondsOf(name: string, given: Duration | undefined): number | undefined;
 export function millisecondsOf(name: string, given: Duration | undefined): number | undefined {
   return typeof given === 'string' ? (parseDurationMs(given) ?? refuse(name, given, DURATION_FORMS)) : given;
 }
 
 /**
- * Reads an option of a call that is counted in bytes. The caller checks the range of a number.
+ * Converts a size option to bytes. A number is returned as it is, so the caller must check its range.
  *
  * @throws AeronError INVALID_ARGUMENT for a malformed text.
  */
 export function bytesOf(name: string, given: Size): number;
-/** Leaves an absent option absent. */
+/** As above, but returns undefined if the option is absent. */
 export function bytesOf(name: string, given: Size | undefined): number | undefined;
 export function bytesOf(name: string, given: Size | undefined): number | undefined {
   return typeof given === 'string' ? (parseSize(given) ?? refuse(name, given, SIZE_FORMS)) : given;

@@ -3,8 +3,8 @@
  * The hashes that the members of a cluster store, or compare with each other. They find mistakes, and are no defence
  * against an attacker.
  *
- * A change of any result splits a cluster of two builds, and makes a member refuse its own log. The test beside this
- * file has vectors for each function.
+ * No result may ever change. Otherwise members with different builds would disagree, and a member would refuse its own
+ * log. The test beside this file has test vectors for each function.
  */
 
 const MULTIPLIER = 0x9e3779b1;
@@ -56,7 +56,10 @@ export function hashOfKey(bytes: Uint8Array, start: number, end: number): number
 
 // The divergence check uses the following hashes for the entries and the outputs of all services.
 
-/** One step of a digest. It is a bijection of `hash`, so two hashes that differ never meet again on equal input. */
+/**
+ * Adds a 32-bit word to a digest. The step is a bijection of `hash`, so two digests that differ stay different as long
+ * as they get the same input.
+ */
 export function digestWord(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
   return product ^ (product >>> 15);
@@ -66,13 +69,13 @@ export function digestLong(hash: number, value: number | bigint): number {
   if (typeof value === 'bigint') {
     return digestWord(digestWord(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
   }
-  // `digestWord` twice, without the calls.
+  // This is `digestWord` for the low and the high half, inlined.
   const low = Math.imul((hash ^ value) + 1, MULTIPLIER);
   const high = Math.imul((low ^ (low >>> 15) ^ Math.floor(value / TWO_POW_32)) + 1, MULTIPLIER);
   return high ^ (high >>> 15);
 }
 
-/** For short ranges. Native code takes the long ones. */
+/** Adds a range of bytes to a digest. It is meant for short ranges. Long ranges are hashed by native code instead. */
 export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
   const end = offset + length;
   let result = digestWord(hash, length);

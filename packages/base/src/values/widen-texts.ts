@@ -4,10 +4,12 @@
 type TextField = 'doc' | 'advice' | 'label';
 
 /**
- * Returns a constant table unchanged, with the type `string` for its texts. Its codes and numbers keep their literal
- * types. So rewording a text does not change the public API. A row is a text, or has texts in its `TextField`s.
+ * Returns a constant table unchanged, but widens the type of its texts to `string`, so that rewording a text does not
+ * change the public API. Codes and numbers keep their literal types. A row is either a text, or an object with texts in
+ * its `TextField`s.
  *
- * The return types have no names, because the API reports would show a name with the literal texts as its argument.
+ * The return types are written inline. With a named generic type, the API reports would show the literal texts as its
+ * type argument.
  */
 export function widenTexts<Table extends Readonly<Record<string, string>>>(
   table: Table,

@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers when requests were answered. A request that waits behind earlier ones of its client makes progress while
- * those are answered. The answer to a later request does not count, so a request that was lost still times out. See
- * ADR 222.
+ * Remembers when requests were answered, so that a queued request does not time out while earlier requests of its
+ * client are still being answered. Answers to later requests do not count, so a request that was lost still times out.
+ * See ADR 222.
  */
 
-/** Answers within this time share a record. */
+/** The length of a period. All answers within one period share a record. */
 const PERIOD_NS = 100_000_000;
 const MAX_PERIOD_COUNT = 1024;
 
 interface Period {
   readonly startNs: number;
-  /** The time of its last answer. */
+  /** The time of the last answer in this period. */
   readonly lastNs: number;
-  /** The earliest request that was answered in it. */
+  /** The sequence number of the earliest request that was answered in this period. */
   readonly sequence: number;
 }
 
 export class AnswerProgress {
-  /** Oldest first. Their sequences rise. */
+  /** The periods, oldest first. Their sequence numbers rise. */
   readonly #periods: Period[] = [];
 
-  /** Call it soon after answers, if other requests still wait. @param answeredSequence of the earliest one. */
+  /**
+   * Records that answers have arrived. Call it soon after they arrive, if other requests are still waiting.
+   * @param answeredSequence the sequence number of the earliest request that was answered.
+   */
   note(nowNs: number, answeredSequence: number): void {
     const periods = this.#periods;
     const last = periods.at(-1);
@@ -35,7 +38,7 @@ export class AnswerProgress {
     }
   }
 
-  /** The last time at which a request before this one was answered. */
+  /** The last time at which a request with a lower sequence number was answered. */
   lastBefore(sequence: number): number {
     return this.#periods.findLast((period) => period.sequence < sequence)?.lastNs ?? Number.NEGATIVE_INFINITY;
   }

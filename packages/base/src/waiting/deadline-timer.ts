@@ -26,7 +26,7 @@ export class DeadlineTimer {
     };
   }
 
-  /** Makes the timer fire no later than at this time. @param keepAlive whether the process stays alive for it. */
+  /** Makes the timer fire no later than `latestNs`. @param keepAlive whether the timer keeps the process alive. */
   cover(latestNs: number, keepAlive = false): void {
     if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#handle !== undefined)) {
       const deadlineNs = Math.min(latestNs, this.#deadlineNs);

@@ -8,13 +8,16 @@ import { DeadlineTimer } from './deadline-timer.ts';
 import { onAbort } from './on-abort.ts';
 import type { NanoClock, Scheduler } from './time.ts';
 
-/** The pause between two scans for expired calls, per pending call. It bounds the CPU time of the scans. */
+/**
+ * The pause between two scans for expired calls is at least this time, multiplied by the number of pending calls. That
+ * bounds the CPU time of the scans.
+ */
 const SCAN_PAUSE_NS = 1000;
 
 export interface PendingCall {
-  /** Compared as in a `Map`. */
+  /** Identifies the call. Keys are compared as in a `Map`. */
   readonly key: unknown;
-  /** The owner may move it to a later time. */
+  /** The time at which the call expires. The owner of the table may postpone it. */
   deadlineNs: number;
   readonly signal?: AbortSignal | undefined;
   reject(reason: unknown): void;
@@ -34,14 +37,16 @@ interface PendingCallsOwner<Call> {
 export class PendingCalls<Call extends PendingCall> {
   readonly #owner: PendingCallsOwner<Call>;
   /**
-   * The Map holds only numbers of slots. V8 replaces the table of a Map after many removals, and each old table keeps
-   * its values and the next table alive until a full collection. So calls in a Map would all move to the old
-   * generation.
+   * Maps each key to an index in `#slots`. The Map does not hold the calls themselves, because they would all move to
+   * V8's old generation: V8 replaces a Map's internal table after many removals, and each old table keeps its values
+   * and the next table alive until a full collection.
    */
   readonly #slotByKey = new Map<unknown, number>();
   readonly #slots: (Call | undefined)[] = [];
   readonly #freeSlots: number[] = [];
-  /** One listener per signal, because Node searches all listeners whenever one is added. */
+  /**
+   * The calls of each abort signal. They share one listener, because Node searches all listeners whenever one is added.
+   */
   readonly #signals = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
   readonly #timer: DeadlineTimer | undefined;
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
@@ -71,7 +76,7 @@ export class PendingCalls<Call extends PendingCall> {
     return slot === undefined ? undefined : this.#slots[slot];
   }
 
-  /** @param call its key must not be in use, and its signal must not have fired. */
+  /** Adds a call. @param call the new call. Its key must not be in use, and its signal must not have fired. */
   add(call: Call): void {
     const slot = this.#freeSlots.pop() ?? this.#slots.length;
     this.#slots[slot] = call;
@@ -85,7 +90,7 @@ export class PendingCalls<Call extends PendingCall> {
     }
   }
 
-  /** Removes a call. The caller settles it. @returns undefined if it has ended already. */
+  /** Removes a call, which the caller must then settle. @returns undefined if the call has already ended. */
   take(key: unknown): Call | undefined {
     const slot = this.#slotByKey.get(key);
     if (slot === undefined) {
@@ -130,7 +135,8 @@ export class PendingCalls<Call extends PendingCall> {
 
   #scan(nowNs: number): void {
     let earliestNs = Number.POSITIVE_INFINITY;
-    this.#nextDeadlineNs = earliestNs; // a rejection may add calls
+    // Reset the deadline first, because a rejection below may add new calls that lower it.
+    this.#nextDeadlineNs = earliestNs;
     for (const call of this.all()) {
       if (nowNs >= call.deadlineNs) {
         this.#owner.extend?.(call);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client's requests to a cluster that wait for their answers. They are sent in the order of the calls, and one answer
- * settles one of them. `ClusterClient` and the thin client both use this file, so it lies below both.
+ * Keeps a client's requests to a cluster until they are answered. Requests are sent in the order of the calls, and each
+ * answer settles one request. This file is in the base package, because both `ClusterClient` and the thin client use
+ * it.
  */
 import { AeronError, toError } from '../values/aeron-error.ts';
 import type { Bytes } from '../values/bytes.ts';
@@ -9,16 +10,20 @@ import { AnswerProgress } from './answer-progress.ts';
 import { type PendingCall, PendingCalls } from './pending-calls.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
 
-/** Limits the repetitions of a request that makes the service close the session. */
+/** A request fails once the service has closed this many sessions instead of answering it. */
 const CLOSE_LIMIT = 3;
-/** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
+/**
+ * If a query has waited this long on a connected leader that then ends, the query may have blocked the service, and is
+ * not repeated. The value lies between two times: the stream to a dead leader stays connected for 5 s, and a leader
+ * with a blocked service lives for 10 s or more.
+ */
 const SUSPECT_AFTER_NS = 7e9;
 
 /** A protocol in which one message can carry several requests or answers. */
 export interface Envelope {
   /** The greatest sum of the lengths of items that share a message. */
   readonly maxListLength: number;
-  /** Makes one message of the items. It is valid until the next call. */
+  /** Packs the items into one message. The result is valid until the next call. */
   pack(items: readonly Uint8Array[]): Uint8Array;
   /** Calls `onAnswer` for each answer in a message. */
   unpack(data: Bytes, onAnswer: (id: number, answer: unknown) => void): void;
@@ -34,15 +39,19 @@ export interface RequestLimits {
   readonly isQuery: boolean;
   /** Called each time that the request has been sent. */
   readonly onSent: (() => void) | undefined;
-  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
+  /**
+   * For a request that the envelope packs as an item, the upper bound of its packed length in bytes. 0 if the request
+   * is sent as a message of its own.
+   */
   readonly itemLength: number;
   /**
-   * Whether the request may go on to a cluster with another incarnation, because its answer tells the caller what is
-   * lost.
+   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if its answer tells
+   * the caller what was lost.
    */
   readonly outlivesIncarnation?: boolean;
   /**
-   * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
+   * Whether the service holds this query until it has something to report. If so, a long wait does not mean that the
+   * service hangs.
    */
   readonly isLongPoll?: boolean;
 }
@@ -68,12 +77,12 @@ interface PendingRequestsDependencies<Outgoing, Incoming> {
   obstacle(): string;
   /** The longest message that the cluster takes, if that is known. */
   maxLength(): number | undefined;
-  /** The last request by key has ended. */
+  /** Called when the last request that is matched by key has ended. */
   onIdle?(): void;
 }
 
 export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }> {
-  /** With an envelope, requests by key resolve with what it unpacks. */
+  /** If set, a request that is matched by key resolves with the answer that the envelope has unpacked. */
   envelope: Envelope | undefined;
   readonly #dependencies: PendingRequestsDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<PendingRequest>;
@@ -88,10 +97,12 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     }
   };
   #nextSequence = 0;
-  /** The earliest request that was answered since the last poll. */
+  /** The sequence number of the earliest request that was answered since the last poll. */
   #answeredSequence = Number.POSITIVE_INFINITY;
   #keyedCount = 0;
-  /** Whether a microtask will send. Items that are added until then share a message. */
+  /**
+   * Whether a microtask is scheduled to send the unsent requests. Items that are added before it runs share a message.
+   */
   #isCollecting = false;
 
   constructor(dependencies: PendingRequestsDependencies<Outgoing, Incoming>) {
@@ -161,12 +172,12 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     });
   }
 
-  /** Whether a request has not been taken yet. */
+  /** Whether any request is still waiting to be sent. */
   get hasUnsent(): boolean {
     return this.#unsent.size > 0;
   }
 
-  /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
+  /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
   poll(): number {
     if (this.#answeredSequence < this.#nextSequence && this.#calls.size > 0) {
       this.#progress.note(this.#dependencies.clock.nanoTime(), this.#answeredSequence);
@@ -184,8 +195,9 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
   }
 
   /**
-   * Queues the repeatable requests again, in front of later ones. A query that may have blocked the service of the last
-   * leader fails instead. Any other request is in the log by then, so holding it back would protect nobody.
+   * Queues the repeatable requests for sending again, in front of later requests. A query that may have blocked the
+   * last leader's service fails instead, to protect the next leader. Other requests need no such check: one that has
+   * blocked the service is already in the log, so the next leader runs it anyway.
    */
   repeat(): void {
     for (const request of this.#calls.all()) {
@@ -217,7 +229,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     this.repeat();
   }
 
-  /** The callers have made their requests with the old incarnation in mind. */
+  /**
+   * Fails all requests except those with `outlivesIncarnation`, because their callers assumed the state of the old
+   * incarnation.
+   */
   onIncarnationChanged(error: Error): void {
     for (const request of this.#calls.all().filter(({ outlivesIncarnation }) => !outlivesIncarnation)) {
       this.#calls.fail(request, error);
@@ -240,7 +255,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     }
   }
 
-  /** Sends what waits, as far as the cluster takes it. @returns how many requests were sent. */
+  /** Sends the unsent requests until an offer is refused. @returns how many requests were sent. */
   readonly send = (): number => {
     let count = 0;
     this.#isCollecting = false;
@@ -268,7 +283,10 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     return count;
   };
 
-  /** The leader would close the session, and leave the outcome unknown. */
+  /**
+   * Throws if a message is too long for the cluster. If it were sent, the leader would close the session, and the
+   * outcome would be unknown.
+   */
   #checkLength(length: number): void {
     const maxLength = this.#dependencies.maxLength();
     if (maxLength !== undefined && length > maxLength) {
@@ -288,7 +306,7 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
     request.onSent?.();
   };
 
-  /** The first request, and if that is an item, the items behind it that fit into the same message. */
+  /** The requests for the next message: `first`, and if `first` is an item, as many of the following items as fit. */
   #sharingMessage(first: PendingRequest): PendingRequest[] {
     const requests = [first];
     let room = first.itemLength > 0 ? (this.envelope?.maxListLength ?? 0) - first.itemLength : 0;
@@ -328,26 +346,28 @@ export class PendingRequests<Outgoing, Incoming extends { readonly data: Bytes }
       } catch (error) {
         this.#calls.fail(request, error);
       }
-      // A predicate can abort other requests.
+      // A predicate may have aborted the next request. If that request has left the list, start again from the
+      // beginning.
       request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
     }
     return undefined;
   }
 }
 
-// Requests in the order of their calls. Unlike in a Set, finding the first one costs the same after many removals.
+// A linked list of requests in the order of their calls. Unlike with a Set, finding the first request stays fast after
+// many removals.
 
 /** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
 export type RequestKey = number | bigint | string;
 
 /**
- * A class, because V8 moves the allocation of an object literal to the old generation once many of its objects have
- * survived. There an answered request would keep its message, its promise and its answer alive until the next full
- * collection.
+ * A request that waits for its answer. This is a class and not an object literal, because V8 allocates a literal's
+ * objects in the old generation once many of them have survived. There, an answered request would keep its message, its
+ * promise and its answer alive until the next full collection.
  */
 class PendingRequest implements PendingCall {
   readonly key: unknown;
-  /** It counts the requests of the client. */
+  /** The number of this request among all requests of the client, in the order of the calls. */
   sequence = 0;
   deadlineNs = Number.POSITIVE_INFINITY;
   readonly signal: AbortSignal | undefined;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What waiting needs to know of time. */
+/** The clock and the scheduler that waiting code depends on. */
 
 export const NS_PER_MS = 1_000_000;
 
@@ -18,8 +18,9 @@ export interface Scheduler {
    */
   soon(callback: () => void, keepAlive?: boolean): unknown;
   /**
-   * Runs the callback after `delayMs`, which is rounded up to whole ms. `keepAlive`: whether the process stays alive
-   * for it.
+   * Runs the callback after `delayMs`, which is rounded up to whole ms.
+   *
+   * @param keepAlive whether the process stays alive until the callback has run.
    */
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown;
   /** Cancels a callback. A no-op if it has already run. */

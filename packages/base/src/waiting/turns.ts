@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A promise that settles at once resumes its caller in a microtask, so a loop of such calls never lets timers and I/O
- * run. Every awaited call therefore passes through here. Once the event loop has been held up for a millisecond, its
- * promise settles in the next turn. The work of the call is not delayed.
+ * Keeps a loop of awaited calls from starving the event loop. A promise that settles at once resumes its caller in a
+ * microtask, so such a loop would never let timers and I/O run. Every awaited call therefore passes through here. Once
+ * the event loop has been held up for a millisecond, the call's promise settles only in the next turn. The work of the
+ * call is not delayed.
  */
 import type { NanoClock, Scheduler } from './time.ts';
 
-/** How long calls and polls may follow each other directly. */
+/** How long calls and polls may follow each other before the event loop must get a turn. */
 export const TURN_BUDGET_NS = 1_000_000;
-/** Reading the clock costs as much as a short call. So while steps are quick, it is read only once per this many. */
+/**
+ * The most steps between two readings of the clock. A reading costs as much as a short call, so the clock is read less
+ * often while steps are quick.
+ */
 const MAX_STRIDE = 16;
 const QUICK_STRIDE_NS = TURN_BUDGET_NS / 4;
 
 /**
  * The number of steps until the next reading of the clock.
  *
- * @param elapsedNs what the last `stride` steps have taken.
+ * @param elapsedNs the time that the last `stride` steps have taken.
  */
 export function nextStride(stride: number, elapsedNs: number): number {
   return elapsedNs < QUICK_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
@@ -37,12 +41,15 @@ export class Turns {
     this.#sinceNs = this.#lastReadNs = clock.nanoTime();
   }
 
-  /** Counts a step. @returns what to await if the turn is over. */
+  /** Counts a step. @returns a promise to await if this turn has used up its time; otherwise undefined. */
   due(): Promise<void> | undefined {
     return --this.#countdown > 0 ? undefined : this.#check();
   }
 
-  /** @returns a promise that settles as `result` does, but not in a turn that is over. */
+  /**
+   * @returns a promise that settles as `result` does. If this turn has used up its time, it settles no earlier than the
+   * next turn.
+   */
   pass<T>(result: Promise<T>): Promise<T> {
     const nextTurn = this.due();
     return nextTurn === undefined ? result : settleAfter(nextTurn, result);
@@ -74,7 +81,7 @@ export class Turns {
   }
 }
 
-/** Apart from `pass`, because a closure makes every call of its function allocate. */
+/** This is separate from `pass`, because a closure inside `pass` would make every call of `pass` allocate. */
 function settleAfter<T>(nextTurn: Promise<void>, result: Promise<T>): Promise<T> {
   return result.finally(() => nextTurn);
 }

@@ -10,7 +10,7 @@ import type { Agent, ErrorHandler } from './agent.ts';
 
 export interface AgentInvokerOptions {
   readonly agent: Agent;
-  /** Takes everything that the agent throws, except an expected termination. */
+  /** Receives every error that the agent throws, except an expected termination. */
   readonly errorHandler: ErrorHandler;
 }
 

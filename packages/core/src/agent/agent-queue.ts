@@ -19,7 +19,7 @@ export interface AgentProxy<Command> {
 /** The receiving end of a queue, polled by the agent in its duty cycle. */
 export interface AgentInbox<Command> {
   readonly isEmpty: boolean;
-  /** Makes each command wake this job. Call it once. */
+  /** Registers the job that is woken whenever a command arrives. Call this method only once. */
   wakes(job: Job): void;
   /** Delivers at most `limit` commands. @returns how many were delivered. */
   drain(handler: (command: Command) => void, limit: number): number;
@@ -72,17 +72,18 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
   }
 }
 
-// Sends commands to another agent and never loses or blocks on one. If the queue is full the command is kept, in order,
-// and offered again by `flush` in later duty cycles.
+// Sends commands to another agent, without blocking and without losing any. If the queue is full, the outbox keeps the
+// commands in order, and `flush` offers them again in later duty cycles.
 //
-// The list of kept commands has no limit of its own. The sending agent bounds it: it accepts no further work while
-// `isApplyingBackPressure`, or it uses `offer` for commands that others can trigger.
+// The list of unsent commands has no limit of its own, so the sending agent must bound it. Either the agent accepts no
+// further work while `isApplyingBackPressure` is true, or it uses `offer` for commands that outside parties can
+// trigger.
 
 /** @source aeron-driver/SenderProxy, aeron-driver/ReceiverProxy, aeron-driver/DriverConductorProxy */
 export class AgentOutbox<Command> {
   readonly #proxy: AgentProxy<Command>;
   readonly #onFailedOffer: (() => void) | undefined;
-  /** Oldest first. */
+  /** The commands that did not fit into the queue, oldest first. */
   readonly #unsent: Command[] = [];
   #job: Job | undefined = undefined;
 
@@ -97,7 +98,10 @@ export class AgentOutbox<Command> {
     return this.#unsent.length > 0 || this.#proxy.isFull;
   }
 
-  /** Names the job that calls `flush`. It polls after each failed offer, because nothing signals room in the queue. */
+  /**
+   * Registers the job that calls `flush`. After each failed offer, that job is made to poll, because no signal says
+   * when the queue has room again.
+   */
   retriesIn(job: Job): void {
     this.#job = job;
   }

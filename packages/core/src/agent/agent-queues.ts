@@ -52,7 +52,7 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
   readonly #memory: RingQueueMemory<Contents>;
   readonly #waitQueueOf: (name: keyof Contents) => WaitQueue;
 
-  /** @param waitQueueOf what wakes the receiving end of a queue. */
+  /** @param waitQueueOf returns the wait queue that wakes the receiving end of the named queue. */
   constructor(
     memory: RingQueueMemory<Contents>,
     waitQueueOf: (name: keyof Contents) => WaitQueue = () => NO_WAIT_QUEUE,
@@ -82,8 +82,8 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
 const COMMAND_TYPE_ID = 1;
 const RECORDS_LENGTH = 1024 * 1024;
 /**
- * `isFull` leaves this much room: enough for the longest ordinary command, which has two channel URIs of 4095
- * characters.
+ * `isFull` is true when the queue has less room than this. It is enough for the longest ordinary command, which has two
+ * channel URIs of 4095 characters.
  */
 const RESERVED_LENGTH = 16 * 1024;
 
@@ -120,7 +120,7 @@ export class RingQueueInbox<Command> implements AgentInbox<Command> {
   readonly #ring: OneToOneRingBuffer;
   readonly #waitQueue: WaitQueue;
 
-  /** @param waitQueue that the sending end signals. */
+  /** @param waitQueue the wait queue that the sending end signals. */
   constructor(memory: SharedArrayBuffer, waitQueue = NO_WAIT_QUEUE) {
     this.#waitQueue = waitQueue;
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));

@@ -13,8 +13,8 @@ import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
 /**
- * Limits of a slice, after which the event loop gets a turn. The clock is read every few duty cycles only, because that
- * takes time.
+ * The limits of a slice of duty cycles, after which the event loop gets a turn. Reading the clock takes time, so the
+ * runner reads it only every few duty cycles.
  */
 const SLICE_PASSES = 128;
 const SLICE_NS = 200_000;
@@ -23,14 +23,15 @@ const PASSES_PER_CLOCK_READ = 8;
 /** Shortest timer of an event loop. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * Parks shorter than a timer: this many in a row become yields, so that an agent that has just become idle reacts fast.
- * The next ones become the shortest timer, so that an idle agent does not keep its core busy.
+ * How many short parks in a row the runner replaces with yields. A park is short if it is below the timer resolution.
+ * The yields let an agent that has just become idle react fast. Further short parks use the shortest timer, so that an
+ * idle agent does not keep its core busy.
  */
 const SHORT_PARKS_AS_YIELDS = 12;
 
 export interface AgentRunnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
-  /** Its signals end a park. */
+  /** A signal to this sleeper ends a park of the runner early. */
   readonly sleeper?: Sleeper | undefined;
 }
 
@@ -162,7 +163,8 @@ export class AgentRunner {
         return answer;
       }
       if (pass === 1) {
-        // Not earlier: the slice of an idle agent has only one duty cycle, which saves the call.
+        // The clock is first read after the first duty cycle. The slice of an idle agent ends before this line, and so
+        // saves the call.
         startNs = clock.nanoTime();
       } else if (pass % PASSES_PER_CLOCK_READ === 0 && clock.nanoTime() - startNs >= SLICE_NS) {
         break;
@@ -196,7 +198,7 @@ export class AgentRunner {
     this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
   }
 
-  /** Runs a step that throws only if the error handler throws. That ends the runner. */
+  /** Runs a step that throws only if the error handler throws. Such an error ends the runner. */
   #guarded(step: () => void): void {
     try {
       step();

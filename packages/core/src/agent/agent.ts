@@ -15,13 +15,13 @@ export interface Agent {
    * @throws AgentTerminationError to end the agent.
    */
   doWork(): number;
-  /** @internal What `doWork` runs. It tells the runner when the next duty cycle is due. */
+  /** @internal The schedule that `doWork` runs. The runner asks it when the next duty cycle is due. */
   readonly schedule?: Schedule | undefined;
-  /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
+  /** Whether the agent waits for promises. If so, its thread must not block the event loop. Default false. */
   readonly needsEventLoop?: boolean;
   /** Called once after the last `doWork`, also if that failed. */
   onClose?(): void;
 }
 
-/** Takes errors that can't be thrown to a caller. */
+/** Receives errors that can't be thrown to a caller. */
 export type ErrorHandler = (error: Error) => void;

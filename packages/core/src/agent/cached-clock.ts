@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Returns the last updated time. An agent reads the real clock once per duty cycle, and everything it calls uses this
- * one, which is consistent and costs nothing.
+ * A clock that returns the time of its last update. An agent reads the real clock once per duty cycle. All code that
+ * the agent calls uses the cached clock, and so gets a consistent time at no cost.
  *
  * @source agrona/CachedEpochClock, agrona/CachedNanoClock
  */
@@ -11,14 +11,17 @@ import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 const COARSE_STEP_NS = 1_000_000;
 
 /**
- * The time of the current duty cycle, for calls in hot loops. V8 would allocate the bare number for each call. Do not
- * keep it: it changes.
+ * The time of the current duty cycle, wrapped in an object for calls in hot loops. V8 would allocate a bare number for
+ * each call. The object changes in every duty cycle, so do not keep it as a record of the time.
  */
 export interface CycleTime {
   readonly ns: number;
 }
 
-/** A class, because object literals with the same fields share their field types. */
+/**
+ * The writable form of CycleTime. It is a class and not an object literal, because V8 shares the field types of all
+ * literals with the same fields.
+ */
 class MutableTime implements CycleTime {
   ns = 0;
 }
@@ -27,8 +30,8 @@ export class CachedClock implements Clock {
   readonly #now = new MutableTime();
   #epochMs = 0;
   /**
-   * Initially undefined, so that V8 stores a reference to the number, and does not allocate a new one for each call
-   * that takes it.
+   * The result of `coarseNanoTime`. The field starts as undefined, so that V8 stores a reference to the number in it.
+   * Otherwise V8 would allocate a new number each time that the value is passed to a function.
    */
   #coarseNs: number | undefined = undefined;
 
@@ -44,7 +47,10 @@ export class CachedClock implements Clock {
     return this.#now.ns;
   }
 
-  /** Up to a millisecond behind `nanoTime`. For hot calls into strategies of the user, which take a bare number. */
+  /**
+   * Returns a time that is up to a millisecond behind `nanoTime`. Use it for frequent calls to user-supplied
+   * strategies, which take a bare number.
+   */
   coarseNanoTime(): number {
     if (this.#coarseNs === undefined || this.#now.ns - this.#coarseNs >= COARSE_STEP_NS) {
       this.#coarseNs = this.#now.ns;

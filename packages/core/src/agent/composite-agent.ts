@@ -18,7 +18,7 @@ export class CompositeAgent implements Agent {
 
   /**
    * @param roleName default: the names of the agents, as in `[a,b]`.
-   * @param platform for agents that have schedules. Only those that are due then run.
+   * @param platform pass it if all agents have schedules. A duty cycle then runs only the agents that are due.
    */
   constructor(
     agents: readonly Agent[],

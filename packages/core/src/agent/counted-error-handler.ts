@@ -22,9 +22,9 @@ export interface CountedErrorHandlerOptions {
 }
 
 export class CountedErrorHandler {
-  /** Can be set later, if the counter does not exist from the start. */
+  /** The counter of errors. It can be set later, if it does not exist when the handler is created. */
   counter: CountedErrorHandlerOptions['errorCounter'];
-  /** Can be passed as a function. */
+  /** Handles one error. The function needs no `this`, so it can be passed as a callback. */
   readonly onError: ErrorHandler;
   #isClosed = false;
 
@@ -33,7 +33,7 @@ export class CountedErrorHandler {
     this.onError = (error) => this.#onError(error, options);
   }
 
-  /** Call it before the memory of the log and the counter is unmapped. */
+  /** Stops using the error log and the counter. Call it before their memory is unmapped. */
   close(): void {
     this.#isClosed = true;
   }
@@ -61,9 +61,13 @@ function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): 
   }
 }
 
-// Where the errors of a server go: the error log in its mark file, its error counter, and whoever launched it.
+// Sends the errors of a server to the error log in its mark file, to its error counter, and to the code that launched
+// the server.
 
-/** Set `counter` when the server is connected to its media driver. Close this before the mark file. */
+/**
+ * The error handler of a server. Set `counter` once the server has connected to its media driver. Close this handler
+ * before closing the mark file.
+ */
 export class ServerErrors extends CountedErrorHandler {
   /** @param hooks `onError` is told of every error after it was logged; `notice` takes texts for people. */
   constructor(

@@ -16,17 +16,20 @@ export interface StallCounters {
   readonly onStall?: ((durationNs: number) => void) | undefined;
 }
 
-/** Longer cycles are always reported, in case somebody has reset the counter. */
+/**
+ * Duty cycles longer than this are always reported, even below the maximum so far, because somebody may have reset the
+ * counter of the maximum.
+ */
 const LONG_CYCLE_NS = 1_000_000;
 
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
-  /** Reporting a duty cycle up to this duration would change nothing. */
+  /** Callers can skip reporting a duty cycle up to this duration, because the report would change nothing. */
   unremarkableNs = 0;
   private readonly stalls: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;
 
-  /** @param stalls default: nothing is reported. */
+  /** @param stalls the counters to report to. Without them, nothing is reported. */
   constructor(stalls?: StallCounters) {
     this.stalls = stalls;
   }
@@ -43,7 +46,7 @@ export class DutyCycleTracker {
     this.reportMeasurement(durationNs);
   }
 
-  /** As `measureAndUpdate`, without an argument that could be allocated. */
+  /** As `measureAndUpdate`, but takes the time in an object, because V8 could allocate a number argument. */
   measureUntil(now: { readonly ns: number }): void {
     this.reportMeasurement(now.ns - this.timeOfLastUpdateNs);
     this.timeOfLastUpdateNs = now.ns;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a runner does between two duty cycles. A strategy only decides. The runner acts, because a worker thread may be
- * parked and an event loop may not.
+ * Idle strategies say what a runner does between two duty cycles. A strategy only returns a decision. The runner
+ * carries it out, because a worker thread may block to park, whereas an event loop must not.
  *
  * @hot
  */
@@ -58,7 +58,8 @@ export const DEFAULT_BACKOFF: BackoffLimits = Object.freeze({
 });
 
 /**
- * Spins, then yields, then parks, each time twice as long up to a limit.
+ * An idle strategy that first spins, then yields, and then parks. Each park is twice as long as the previous park, up
+ * to a limit.
  *
  * @source agrona/BackoffIdleStrategy
  */
@@ -119,7 +120,7 @@ export class ControllableIdleStrategy implements IdleStrategy {
   readonly alias = 'controllable';
   private readonly status: { get(): number };
 
-  /** @param status one of ControllableIdle, read after each duty cycle without work. */
+  /** @param status a counter with a value of ControllableIdle. It is read after each duty cycle without work. */
   constructor(status: { get(): number }) {
     this.status = status;
   }

@@ -43,7 +43,11 @@ export class ManagedResources<T extends ManagedResource> {
     return this.#items.find(matches);
   }
 
-  /** @throws AgentTerminationError if a resource throws one; every other error goes to the error handler. */
+  /**
+   * Passes the timer tick to each resource, and removes and closes those that have reached their end of life.
+   *
+   * @throws AgentTerminationError if a resource throws one. Every other error goes to the error handler.
+   */
   onTimeEvent(nowNs: number, nowMs: number): void {
     for (let i = this.#items.length - 1; i >= 0; i--) {
       const resource = this.#items[i];

@@ -19,15 +19,15 @@ import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wa
 import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
-/** How soon a job needs its next visit. */
+/** The states of a job. Each says how soon the job needs its next visit. */
 const RESTING = 0;
 const POLLING = 1;
-/** It polls for a producer that does not signal. */
+/** The state of a job that polls because its producer does not signal new work. */
 const UNSIGNALLED = 2;
 const DUE = 3;
 const CLOSED = 4;
 
-/** Results of `Schedule.restNs` that are no durations. */
+/** Special results of `Schedule.restNs`. They are negative, and stand for a job state instead of a duration. */
 export const REST_DUE = -DUE;
 export const REST_UNSIGNALLED = -UNSIGNALLED;
 export const REST_POLLING = -POLLING;
@@ -44,18 +44,25 @@ export interface JobOptions {
   /** Jobs of lower stages run first; default 0. Use small numbers. */
   readonly stage?: number;
   /**
-   * Whether it stays due after a visit with work; default true. If not, it must wake itself when it leaves work behind.
+   * Whether the job stays due after a visit in which it did work; default true. If false, the job must wake itself when
+   * it leaves work unfinished.
    */
   readonly repeats?: boolean;
-  /** Whether only a thread with the strategy `wake` learns of its work, as with a socket. In other threads it polls. */
+  /**
+   * Whether the job's work, such as data on a socket, causes a wake-up only in a thread with the idle strategy `wake`.
+   * In other threads, such a job polls.
+   */
   readonly needsWakeUps?: boolean;
-  /** Whether its first visit waits for a wake-up; default false. */
+  /** Whether the new job rests until it is woken, instead of being due at once; default false. */
   readonly startsResting?: boolean;
-  /** The schedule that the work runs. The job is due whenever that one is. */
+  /** A nested schedule that the job's work runs. The job is due whenever the nested schedule is due. */
   readonly inner?: Schedule | undefined;
 }
 
-/** A `ThreadPlatform` has these parts. Without `watches`, all jobs with a wait queue or a socket poll. */
+/**
+ * The parts of a `ThreadPlatform` that a schedule needs. Without `watches`, every job that has a wait queue or a socket
+ * polls.
+ */
 export interface ScheduleDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly watches?: WatchSet | undefined;
@@ -63,11 +70,14 @@ export interface ScheduleDependencies {
 }
 
 export interface ScheduleOptions {
-  /** Is set to the time of each pass. */
+  /** A cached clock that the schedule sets to the time of each pass. */
   readonly time?: CachedClock;
   /** Gets the durations of the thread's duty cycles, without its long parks. */
   readonly tracker?: DutyCycleTracker;
-  /** Takes what a job throws. By default that ends the pass, and the next pass begins with the next stage. */
+  /**
+   * Receives the errors that jobs throw. Without this handler, an error ends the pass, and the next pass begins with
+   * the next stage.
+   */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -78,21 +88,24 @@ class Stage {
   length = 0;
 }
 
-/** A part of an agent. It is due when it is new. Apart from the first, the fields are for its schedule. */
+/**
+ * A part of an agent that a schedule visits. A new job is due. All fields except `isWatching` are maintained by the
+ * schedule.
+ */
 export class Job {
   /**
-   * While this is false, its wait queues are not armed again, do not wake it, and do not make it poll. `hasUnarmed`
-   * tells what it has missed.
+   * Whether the job watches its wait queues. While this is false, the wait queues are not armed again, do not wake the
+   * job, and do not make it poll. `hasUnarmed` then tells whether the job may have missed a signal.
    */
   isWatching = true;
   /** The earliest time that `wakeAt` was given and that has not come yet. */
   deadlineNs = NEVER;
-  /** The same with its slack. */
+  /** The time at which the job's timer fires. It is the deadline, delayed by at most the slack given to `wakeAt`. */
   timerNs = NEVER;
   timerIndex = -1;
   state = RESTING;
   next: Job | undefined = undefined;
-  /** During a visit: whether it polls, because one of its wait queues is not armed. */
+  /** Whether a wait queue of the job is not armed. If this is still true during a visit, the job polls. */
   hasUnarmed = false;
   isSwept = false;
   watches: readonly JobWatch[] = [];
@@ -112,7 +125,7 @@ export class Job {
     this.inner = options.inner;
   }
 
-  /** Asks for a visit as soon as possible. The parameter is for the schedule. */
+  /** Asks for a visit as soon as possible. Only the schedule passes `state`. */
   wake(state = DUE): void {
     this.isSwept = false;
     for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
@@ -128,7 +141,7 @@ export class Job {
       counts[state] = (counts[state] as number) + 1;
       job.state = state;
       if (schedule.isRunning) {
-        return; // the end of the pass tells the outer job
+        return; // The outer job is told at the end of the pass.
       }
       job = schedule.outer;
       if (job === undefined) {
@@ -137,7 +150,10 @@ export class Job {
     }
   }
 
-  /** Asks for a visit in the next pass, which follows within a millisecond. For work that nothing announces. */
+  /**
+   * Asks for a visit in the next pass, which follows within a millisecond. Use it to wait for work that sends no
+   * signal.
+   */
   poll(): void {
     this.wake(POLLING);
   }
@@ -160,7 +176,8 @@ export class Job {
   }
 
   /**
-   * Makes the signals of a wait queue wake this job. It polls while they can't, unless the watch is `optional`.
+   * Makes the signals of a wait queue wake this job. While the wait queue can't be armed, the job polls instead, unless
+   * the watch is `optional`.
    *
    * @cold
    */
@@ -235,13 +252,16 @@ export class Schedule implements JobWork {
   readonly watches: WatchSet | undefined;
   /** Set by the runner. Called when a job needs an earlier pass than the runner was told. */
   onWake: (() => void) | undefined = undefined;
-  /** Set by the runner after a long park, which is no part of a duty cycle. */
+  /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasRested = true;
   /**
    * The number of visits in which only the sweep has found work. Each stands for a wake-up that was lost or forgotten.
    */
   sweptWorkCount = 0;
-  /** These three are for its jobs. `counts` has their number in each state. */
+  /**
+   * The job of an outer schedule that runs this schedule. This field, `isRunning` and `counts` are public only for the
+   * class `Job`. `counts` holds the number of jobs in each state.
+   */
   outer: Job | undefined = undefined;
   isRunning = false;
   readonly counts = new Int32Array(CLOSED);
@@ -252,7 +272,8 @@ export class Schedule implements JobWork {
   readonly #stages: Stage[] = [];
   readonly #jobs = new Set<Job>();
   /**
-   * A binary heap. Only the first `#timerCount` are valid, because an array that shrinks allocates when it grows again.
+   * A binary heap of the jobs that have a timer. Only the first `#timerCount` elements are valid. The array is never
+   * shortened, because it would allocate when it grew again.
    */
   readonly #timers: Job[] = [];
   #timerCount = 0;
@@ -289,7 +310,10 @@ export class Schedule implements JobWork {
     return job;
   }
 
-  /** Whether a job is due or polls. This and the next two are for a runner that keeps one timer over many passes. */
+  /**
+   * Whether any job is due or polls. This getter, `nextDeadlineNs` and `nextSweepNs` serve a runner that keeps one
+   * timer over many passes.
+   */
   get isDue(): boolean {
     const { counts } = this;
     return counts[DUE] !== 0 || counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0;
@@ -341,7 +365,8 @@ export class Schedule implements JobWork {
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
-        // The sockets are scanned once in a pass. A first stage that is due does not wait for that system call.
+        // The sockets are scanned once per pass. If the first stage has jobs to visit, the scan comes after them, so
+        // that its system call does not delay them.
         if (watches?.isScanDue === true && stage.length === 0 && !isNested) {
           watches.isScanDue = false;
           watches.scanSockets?.();
@@ -349,7 +374,7 @@ export class Schedule implements JobWork {
         if (stage.length > 0) {
           if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
             this.#firstStage--; // the next call goes on with this stage
-            return workCount + 1; // so that no caller takes the agent for idle
+            return workCount + 1; // adds 1, so that no caller thinks that the agent is idle
           }
           workCount += this.#visit(stage);
           if (watches?.isScanDue === true) {
@@ -370,7 +395,7 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * For the runner, after a pass.
+   * Tells the runner how long it may rest after a pass.
    *
    * @returns the time until the next deadline in ns, at most a second, or a `REST_` constant.
    */
@@ -391,9 +416,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * For the runner, after a rest that nothing has cut short.
+   * Checks whether the runner may continue to rest. The runner calls it after a rest that no wake-up has cut short.
    *
-   * @returns how long it may go on without a pass, in ns; 0 if not at all.
+   * @returns how much longer the runner may rest without a pass, in ns; 0 if a pass is needed now.
    */
   prolongRest(): number {
     const probe = this.watches?.probe;
@@ -404,7 +429,7 @@ export class Schedule implements JobWork {
     return Math.ceil(Math.max(Math.min(restNs, probe.intervalNs, LONGEST_REST_NS), 0)) | 0;
   }
 
-  /** For a job whose `timerNs` has become earlier. */
+  /** Adds a job to the timer heap, or moves it there. A job calls this when its `timerNs` has become earlier. */
   setTimer(job: Job): void {
     this.#place(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
     if (job.timerIndex === 0 && !this.isRunning) {
@@ -416,7 +441,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** For a job that closes. It leaves its stage in the next pass. @cold */
+  /** Removes a job that is closing. The job stays in the list of its stage until the next pass. @cold */
   remove(job: Job): void {
     if (this.#jobs.delete(job)) {
       this.counts[job.state] = (this.counts[job.state] as number) - 1;
@@ -430,7 +455,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Begins a pass that is not part of an outer one. */
+  /** Begins a pass that is not nested in the pass of an outer schedule. */
   #begin(): void {
     const nowNs = this.#platform.clock.nanoTime();
     if (!this.hasRested) {
@@ -446,13 +471,14 @@ export class Schedule implements JobWork {
     if (watches?.isWoken === true) {
       watches.isScanDue = true;
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
-        this.#probeNs = nowNs + watches.probe.intervalNs / 2; // a timer of the event loop can be early
+        // Uses half the interval, because a timer of the event loop can fire early.
+        this.#probeNs = nowNs + watches.probe.intervalNs / 2;
         watches.probe.look();
       }
     }
   }
 
-  /** After a pass of an inner schedule: tells the outer job what is left. */
+  /** After a pass of an inner schedule, passes its most urgent job state and its next deadline to the outer job. */
   #tellOuter(outer: Job): void {
     const { counts } = this;
     let state = DUE;
@@ -467,7 +493,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Visits the jobs that are in the stage now. Those that stay take turns at being the first. */
+  /** Visits the jobs that are in the stage now. The jobs that remain in the stage take turns at being visited first. */
   #visit(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
@@ -510,7 +536,7 @@ export class Schedule implements JobWork {
     return total;
   }
 
-  /** @returns whether all new work of the job will be signalled. */
+  /** Arms the wait queues of a job. @returns whether all new work of the job will be signalled. */
   #arm(job: Job, { sleeper }: WatchSet): boolean {
     job.hasUnarmed = false;
     for (let i = 0; i < job.watches.length; i++) {
@@ -531,7 +557,10 @@ export class Schedule implements JobWork {
     return !job.hasUnarmed;
   }
 
-  /** A message without a fence may be on its way: see `WaitQueue`. */
+  /**
+   * Schedules one more visit shortly. A producer may have published a message without a fence, and that message may not
+   * be visible yet. See `WaitQueue`.
+   */
   #lookAgain(job: Job): void {
     job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
   }
@@ -552,7 +581,7 @@ export class Schedule implements JobWork {
     this.#sweep();
   }
 
-  /** Visits all jobs and arms their wait queues anew, so that a lost wake-up is only late. @cold */
+  /** Wakes all jobs and has their wait queues armed again, so that a lost wake-up only delays work. @cold */
   #sweep(): void {
     for (const job of this.#jobs) {
       const isSwept = job.state === RESTING && job.inner === undefined && job.deadlineNs > this.#now.ns;

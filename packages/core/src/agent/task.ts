@@ -4,9 +4,8 @@ import { AeronError, formatDurationNs, isAeronError } from '@aeron/base/internal
 import type { Clock } from '../platform/platform.ts';
 
 /**
- * Work of many steps that is polled and never waits. It is written as a generator, which yields the name of its step
- * whenever it has nothing to do at the moment. So the code reads like the sequence that it is, and runs in any duty
- * cycle.
+ * A task is work with many steps that is polled and never blocks. It is written as a generator, which yields the name
+ * of its current step whenever it has to wait. This lets sequential code run inside the duty cycles of any agent.
  */
 export type Task<Result, Step extends string = string> = Generator<Step, Result, void>;
 
@@ -24,7 +23,7 @@ export function* until<Result, Step extends string>(
   }
 }
 
-/** Runs a task, and between its steps polls what it waits for. */
+/** Runs a task, and polls `source` each time that the task has yielded. */
 export function* polling<Result>(source: { poll(): unknown }, task: Task<Result>): Task<Result> {
   try {
     for (let step = task.next(); ; step = task.next()) {
@@ -39,7 +38,12 @@ export function* polling<Result>(source: { poll(): unknown }, task: Task<Result>
   }
 }
 
-/** Runs a task with a time limit. @param problem what it means if the time is up. @throws AeronError TIMEOUT. */
+/**
+ * Runs a task with a time limit.
+ *
+ * @param problem the start of the error message if the time runs out.
+ * @throws AeronError TIMEOUT.
+ */
 export function* within<Result>(clock: Clock, timeoutNs: number, problem: string, task: Task<Result>): Task<Result> {
   const deadlineNs = clock.nanoTime() + timeoutNs;
   try {
@@ -58,8 +62,10 @@ export function* within<Result>(clock: Clock, timeoutNs: number, problem: string
 }
 
 /**
- * @returns a function to call with a position again and again. It throws AeronError TIMEOUT if the position stays the
- * same for too long.
+ * Detects that a position has stopped advancing.
+ *
+ * @returns a function to call repeatedly with the current position. It throws AeronError TIMEOUT if the position stays
+ * the same for longer than `timeoutNs`.
  */
 export function watchProgress(clock: Clock, timeoutNs: number, problem: string): (position: number) => void {
   let lastPosition: number | undefined;
@@ -74,7 +80,7 @@ export function watchProgress(clock: Clock, timeoutNs: number, problem: string):
   };
 }
 
-/** Runs a task whose errors with this code do not matter. */
+/** Runs a task, and returns undefined if the task throws an AeronError with this code. */
 export function* ignoring<Result>(code: AeronError['code'], task: Task<Result>): Task<Result | undefined> {
   try {
     return yield* task;

@@ -17,7 +17,7 @@ export interface ErrorData {
   readonly cause?: ErrorData | undefined;
 }
 
-/** Chains of causes can be circular. */
+/** The maximum number of nested causes that are converted. A limit is needed, because a chain can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
 
 /** @param error any thrown value. */
@@ -53,7 +53,7 @@ export function errorFromData(data: ErrorData): Error {
 
 // The text of an error for an error log: name, message and stack, also of its causes.
 
-/** Chains of causes can be long or circular. */
+/** The maximum number of errors in one text. A chain of causes can be long or circular. */
 const MAX_ERRORS = 16;
 
 export function errorText(error: Error): string {
@@ -61,7 +61,7 @@ export function errorText(error: Error): string {
   return textOf(error, seen);
 }
 
-/** Whether a text of `errorText` is that of a warning. Java Aeron marks its warnings in the same way. */
+/** Whether a text from `errorText` describes a warning. Java Aeron marks its warnings in the same way. */
 export function isWarningText(text: string): boolean {
   return /^[^:\n]*: WARN - /.test(text);
 }
@@ -84,7 +84,10 @@ function textOf(thrown: unknown, seen: Set<unknown>): string {
   return text;
 }
 
-/** Takes only the frames of the stack, because its first line has the name of the class that captured it. */
+/**
+ * Formats one error without its causes. It takes only the frames from `error.stack`, because the first line of the
+ * stack has the name of the class that captured it.
+ */
 function describe(error: Error): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const code = 'code' in error ? ` [${String(error.code)}]` : '';

@@ -11,11 +11,11 @@
 import { AeronError, FNV_OFFSET_BASIS, fnv1a } from '@aeron/base/internal';
 
 export interface Format {
-  /** It is also the name in errors. */
+  /** The text that identifies the format in a format header. Error messages use it as the name of the format. */
   readonly magic: string;
-  /** The newest that this release reads, and the one that it writes. */
+  /** The version that this release writes, which is also the newest version that it reads. */
   readonly version: number;
-  /** The names of the files that begin with its format header. */
+  /** Matches the names of the files that begin with the header of this format. */
   readonly fileName?: RegExp;
 }
 
@@ -44,8 +44,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 /**
- * These lie within recordings, or at positions that are replicated. So the record of a member and the manifest of a
- * backup have their format headers, where a start finds them before it writes anything.
+ * The formats whose data lies within recordings, or at replicated positions. Their format headers are therefore stored
+ * in the record of a member and in the manifest of a backup. A starting member finds the headers there before it writes
+ * anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,
@@ -60,12 +61,16 @@ export const MAX_FORMAT_HEADERS_LENGTH = 8 * FORMAT_HEADER_LENGTH;
 const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;
 
-/** @param details name the format, and where it was found. */
+/** Creates a FORMAT_TOO_NEW error. @param details a text that names the format and says where it was found. */
 export function tooNew(details: string): AeronError {
   return new AeronError('FORMAT_TOO_NEW', `a newer release has written this: ${details}. Install that release here`);
 }
 
-/** @param place `name=value`. @returns undefined unless the version is newer than that of this release. */
+/**
+ * Returns a FORMAT_TOO_NEW error if the version `found` is newer than this release supports, and otherwise undefined.
+ *
+ * @param place where the version was found, as `name=value`.
+ */
 export function newerVersion({ magic, version }: Format, found: number, place = ''): AeronError | undefined {
   return found > version
     ? tooNew(`format=${magic} version=${found} supportedVersion=${version} ${place}`.trimEnd())
@@ -80,7 +85,10 @@ export function refuseNewer(format: Format, found: number, place?: string): void
   }
 }
 
-/** For texts that people write or copy. Behind any comments, they begin with `MAGIC-VERSION` unless that is 1. */
+/**
+ * Returns the format version of a text that people write or copy. After any comments, such a text begins with
+ * `MAGIC-VERSION`. A text without that prefix has version 1.
+ */
 export function versionOfText({ magic }: Format, text: string): number {
   const firstWord = /^[ \t\uFEFF]*([^#\s][^\s:+]*)/m.exec(text)?.[1] ?? '';
   return Number(new RegExp(`^${magic}-(\\d{1,4})$`).exec(firstWord)?.[1] ?? 1);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks code of the user for a permission, and fails closed. */
+/** Asks user code for a permission, and refuses if that code fails. */
 import { AeronError, toError } from '@aeron/base/internal';
 
 /**
- * Only `true` approves. A throw, a promise or any other result refuses, and is reported.
+ * Returns true only if `ask` returns `true`. If `ask` throws, or returns a promise or anything else that is not a
+ * boolean, the permission is refused and the problem is reported to `onError`.
  *
- * @param who names the code in the report.
+ * @param who the name of the user code in that report.
  */
 export function isApproved(who: string, ask: () => unknown, onError: (error: Error) => void): boolean {
   try {

@@ -11,10 +11,10 @@ export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
 /** What {@link openOnce} returns. */
 export interface OpenOnce<Value> {
   /**
-   * Gives the value, and opens it first if it is not open. If a resource of the value has closed, for example because
+   * Returns the value, and opens it first if it is not open. If a resource of the value has closed, for example because
    * its driver was lost, this call closes the other resources and opens the value again.
    *
-   * @throws what the function that opens has thrown. The next call tries again.
+   * @throws the error that the `open` function has thrown. The next call tries again.
    */
   get(): Promise<Value>;
   /**
@@ -25,7 +25,7 @@ export interface OpenOnce<Value> {
   close(): Promise<void>;
 }
 
-/** Each copy of this package in a thread reads these entries, so they are plain data. */
+/** The shared state for one name. It is plain data, because every copy of this package in the thread reads it. */
 interface Entry {
   readonly value: Promise<unknown>;
   readonly resources: OpenResource[];
@@ -33,7 +33,10 @@ interface Entry {
   closing: Promise<void> | undefined;
 }
 
-/** A bundler evaluates this module again, too. Only the global object outlives that. */
+/**
+ * The key of the entries in the global object. They are kept there because a hot reload may evaluate this module again
+ * as well, which would reset a module variable.
+ */
 const ENTRIES = Symbol.for('aeron.open-once.1');
 
 /**
@@ -137,7 +140,7 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
   }
 }
 
-/** The caller waits for something else, and must get the result of that. */
+/** Prints an error from closing resources. It is not thrown, because the caller must get the result of opening. */
 function report(error: unknown): void {
   console.error(error);
 }

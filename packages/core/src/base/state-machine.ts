@@ -12,7 +12,7 @@ export type Transitions<S extends string> = Readonly<Record<S, readonly S[]>>;
 export type TransitionObserver<S extends string> = (from: S, to: S) => void;
 
 export class StateMachine<S extends string> {
-  /** A field, because it is read in every duty cycle. */
+  /** The current state. It is a field and not a getter, because it is read in every duty cycle. */
   readonly current: S;
   readonly #name: string;
   readonly #allowed: Transitions<S>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables from the names of fields in the code to their names in a file. The compiler demands a row for each field. So
- * a rename changes only the left side, and no field enters a format unnoticed.
+ * Tables that map the names of fields in the code to their names in a file. The compiler demands a row for each field.
+ * Renaming a field therefore changes only the key in the table, and no new field enters a file format unnoticed.
  */
 
 type Leaf = string | number | bigint | boolean | null | undefined | Uint8Array;
@@ -11,17 +11,23 @@ type KeyOf<Value> = Value extends unknown ? keyof Value : never;
 type FieldOf<Value, Key> = Value extends unknown ? (Key extends keyof Value ? Value[Key] : never) : never;
 type RowOf<Inner> = [Inner] extends [never] ? string : readonly [string, StoredNames<Inner> | 'keys are data'];
 
-/** A field with objects, or with lists of them, has a table of its own beside its name. */
+/**
+ * The table of stored names for `Value`. If a field holds objects or lists of objects, its row is a pair of the stored
+ * name and a nested table.
+ */
 export type StoredNames<Value> = { readonly [Key in KeyOf<Value>]: RowOf<ObjectsOf<FieldOf<Value, Key>>> };
 
 interface Table {
   readonly [key: string]: string | readonly [string, Table | 'keys are data'];
 }
 
-/** Both directions give the fields in the order of the table, and leave out all others and the undefined ones. */
+/**
+ * Converts a value to and from its stored form. Both conversions return the fields in the order of the table. They
+ * leave out fields that are undefined or not in the table.
+ */
 export interface StoredForm<Value> {
   encode(value: Value): Record<string, unknown>;
-  /** It checks nothing. */
+  /** Converts the stored names back to the names in the code. It does not validate the data. */
   decode(stored: unknown): Value;
 }
 

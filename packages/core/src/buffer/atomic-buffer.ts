@@ -51,7 +51,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
    * @internal
    */
   readonly wordCapacity: number = 0;
-  /** The same as `bytes.buffer`, which V8 reads by a call. @internal */
+  /** A copy of `bytes.buffer`, because V8 needs a call to read that property. @internal */
   readonly memory: ArrayBufferLike = NO_BYTES;
   /** The same as `bytes.byteOffset`. @internal */
   readonly memoryOffset: number = 0;
@@ -385,7 +385,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return decodeUtf8(this.bytes, offset, length);
   }
 
-  /** @cold Output of `console.log`: the first bytes instead of all views. */
+  /** @cold Makes `console.log` show the first bytes of the buffer instead of all its views. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     const shown = Array.from(this.bytes.subarray(0, INSPECTED_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
     const more = this.capacity > INSPECTED_BYTES ? ' …' : '';

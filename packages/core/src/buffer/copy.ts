@@ -23,18 +23,27 @@ export interface CopyViews {
   readonly bigInt64: BigInt64Array;
 }
 
-/** Up to this length, copying aligned words is faster than a call: 91 ns instead of 114 ns for 1344 bytes. */
+/**
+ * Up to this length, a loop over aligned words is faster than a native copy call: 91 ns instead of 114 ns for 1344
+ * bytes.
+ */
 const SHORT_ALIGNED_LENGTH = 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
 /** From this length on, a whole array is copied with `set`. */
 const WHOLE_LENGTH = 256;
 /** Up to this length, an array is copied byte by byte. */
 const SHORT_ARRAY_LENGTH = 32;
-/** Messages from this length on use `copyFragment`. Shorter ones do not, so that they cause no garbage on Node 20. */
+/**
+ * Messages of at least this length are copied with `copyFragment`. Shorter messages avoid that function, because it
+ * creates garbage on Node 20.
+ */
 export const LONG_MESSAGE_LENGTH = 32 * 1024;
-/** From this length on, a fragment is copied by a call. */
+/** From this length on, a fragment is copied by a native call instead of a loop. */
 const BLOCK_FRAGMENT_LENGTH = 1024;
-/** On Node 20, `Buffer.copy` creates a view too, and takes 30 ns longer for it. */
+/**
+ * Whether `Buffer.copy` works without creating a view. On Node 20 it creates one internally, and takes 30 ns longer
+ * than `set` with a view of our own.
+ */
 const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 
 interface BufferMethods {
@@ -43,7 +52,7 @@ interface BufferMethods {
 
 const bufferCopy = typeof Buffer === 'undefined' ? copyRange : (Buffer.prototype as unknown as BufferMethods).copy;
 
-/** For browsers, which have no Buffer. */
+/** Replaces `Buffer.copy` in browsers, which have no Buffer. */
 function copyRange(this: Uint8Array, target: Uint8Array, targetStart: number, start: number, end: number): void {
   target.set(this.subarray(start, end), targetStart);
 }
@@ -95,8 +104,9 @@ export function copyArray(
 }
 
 /**
- * Copies a fragment of a long message into or out of a log. Another core has used that memory last, and `memcpy`
- * fetches more cache lines at a time than a loop over words. The caller has checked both ranges.
+ * Copies a fragment of a long message into or out of a log. The log's memory was last used by another core, so its
+ * cache lines must be fetched. `memcpy` fetches more of them at a time than a loop over words does. The caller has
+ * checked both ranges.
  */
 export function copyFragment(
   target: CopyViews,
@@ -126,7 +136,7 @@ export function copyLongs(
   const from = source.bigInt64;
   let toIndex = targetOffset >> 3;
   let fromIndex = sourceOffset >> 3;
-  // Four words per iteration take half the time of one.
+  // Copying four words per iteration is twice as fast as copying one word per iteration.
   for (let turns = length >> 5; turns > 0; turns--) {
     to[toIndex] = from[fromIndex] as bigint;
     to[toIndex + 1] = from[fromIndex + 1] as bigint;
@@ -174,7 +184,7 @@ function copyInts(
   }
 }
 
-/** @cold Only on Node 20. */
+/** @cold Creates a view of a range. Only Node 20 needs this. */
 function viewOf(source: CopyViews, offset: number, length: number): Uint8Array {
   return new Uint8Array(source.memory, source.memoryOffset + offset, length);
 }

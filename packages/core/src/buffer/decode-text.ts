@@ -3,16 +3,16 @@
 
 const HAS_BUFFER = typeof Buffer !== 'undefined';
 
-/** One character for each byte. The caller has checked the range. */
+/** Decodes each byte as one character. The caller has checked the range. */
 export function decodeLatin1(bytes: Uint8Array, offset: number, length: number): string {
   if (HAS_BUFFER) {
     return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString('latin1');
   }
-  // The "latin1" of TextDecoder is windows-1252.
+  // TextDecoder can't be used here, because its "latin1" is really windows-1252.
   return Array.from(bytes.subarray(offset, offset + length), (byte) => String.fromCharCode(byte)).join('');
 }
 
-/** The caller has checked the range. */
+/** Decodes UTF-8. The caller has checked the range. */
 export function decodeUtf8(bytes: Uint8Array, offset: number, length: number): string {
   if (HAS_BUFFER) {
     return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString('utf8');

@@ -15,7 +15,8 @@
 
 import { IS_STRONGLY_ORDERED } from './memory-order.ts';
 
-// Imported by name, because a global look-up takes microseconds in the separate contexts of tests.
+// These functions are cached in constants, because looking up a global takes microseconds in the separate VM contexts
+// of tests.
 const { add, compareExchange, load, store } = Atomics;
 const { floor } = Math;
 
@@ -40,7 +41,8 @@ export interface Int64Views {
  * @returns the value, rounded beyond ±2^53.
  */
 export function loadInt64(views: Int64Views, index: number): number {
-  scratchFloat[0] = views.float64[index] as number; // out of range: undefined becomes NaN, which the next test detects
+  // An index out of range gives undefined, which is stored as NaN. The check below detects that.
+  scratchFloat[0] = views.float64[index] as number;
   const high = scratchWords[1] as number;
   if (high < 0 || (high & NAN_EXPONENT) === NAN_EXPONENT) {
     return Number(load(views.bigInt64, index));
@@ -49,8 +51,8 @@ export function loadInt64(views: Int64Views, index: number): number {
 }
 
 /**
- * As `loadInt64`, but stores the result in `target[0]`. A large number that is returned from a call that V8 does not
- * inline is allocated; one in a typed array is not.
+ * As `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a large number that a
+ * function returns, unless it inlines the call.
  */
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
@@ -65,10 +67,10 @@ export function loadInt64Into(views: Int64Views, index: number, target: Float64A
 /**
  * Load with acquire order.
  *
- * The value comes from one 8-byte load. An atomic load of its low word follows. If both have the same low word, the
- * atomic load has seen the store that wrote the value, so everything that the writer stored before is visible after
- * this call. (Or a later store with the same low word, for which the field must have changed by a multiple of 2^32 in
- * between.) If they differ, the field has changed, and is read again.
+ * The value comes from one 8-byte load, and then its low word is loaded again atomically. If the two low words differ,
+ * the field has changed, and is read again. If they are equal, the atomic load has seen the store that wrote the value.
+ * Everything that the writer stored earlier is then visible after this call. (The atomic load may instead have seen a
+ * later store, but only if the field has changed by a multiple of 2^32 in between.)
  */
 export function loadInt64Volatile(views: Int64Views, index: number): number {
   const lowIndex = index << 1;
@@ -87,8 +89,8 @@ export function loadInt64Volatile(views: Int64Views, index: number): number {
 
 /** Plain store. Does not tear. */
 export function storeInt64(views: Int64Views, index: number, value: number): void {
-  // The negated test also catches NaN and an index out of range, which a typed array would ignore. The other path
-  // throws for them.
+  // The negated condition also catches NaN and an index out of range, which a typed array would silently ignore. The
+  // BigInt store throws in both cases.
   if (!(value >= 0 && value <= MAX_EXACT && index >= 0 && index < views.float64.length)) {
     store(views.bigInt64, index, toBigInt(value));
     return;
@@ -115,8 +117,9 @@ export function storeInt64Release(views: Int64Views, index: number, value: numbe
 }
 
 /**
- * Carries a position or a count into and out of calls. V8 allocates a number above 2^31 that is an argument or a
- * result, unless it inlines the call. A field that has only ever held numbers is changed in place.
+ * Holds a position or a count, so that it can be passed to and from functions without allocation. V8 allocates an
+ * argument or a result above 2^31, unless it inlines the call. In contrast, V8 updates a field in place if that field
+ * has only ever held numbers.
  */
 export class Int64Cell {
   /** The number, exact up to 2^53. */

@@ -2,19 +2,23 @@
 /**
  * Ordered access to int32 fields that are used for every message (ADR 0001): loads that acquire, stores that release.
  *
- * `Atomics` would do on every processor, but V8 does not inline its loads, and its store is a full barrier. On x86-64
- * every load acquires and every store releases. There these functions are plain accesses: V8 does not remove, duplicate
- * or reorder accesses to typed arrays, which litmus tests check. On other processors they are `Atomics`.
+ * `Atomics` would be correct on every processor, but it is slow: V8 does not inline its loads, and its store is a full
+ * barrier. On x86-64, every load acquires and every store releases, so these functions use plain accesses there. This
+ * relies on V8 not removing, duplicating or reordering accesses to typed arrays, which litmus tests check. On other
+ * processors, the functions use `Atomics`.
  *
  * Indexes are in words and must be checked by the caller. For memory that is out of range or was unmapped, a plain load
- * returns undefined and an atomic one throws.
+ * returns undefined and an atomic load throws.
  *
  * @hot
  */
 
 const { load, store } = Atomics;
 
-/** `AERON_MEMORY_ORDER=atomics` selects `Atomics` on every processor, for tests. */
+/**
+ * Whether plain accesses already acquire and release, as on x86-64. Tests can set `AERON_MEMORY_ORDER=atomics` to use
+ * `Atomics` on every processor.
+ */
 export const IS_STRONGLY_ORDERED: boolean =
   globalThis.process?.arch === 'x64' && process.env['AERON_MEMORY_ORDER'] !== 'atomics';
 
@@ -26,7 +30,7 @@ function storePlain(words: Int32Array, index: number, value: number): void {
   words[index] = value;
 }
 
-// Chosen once, because a condition would be evaluated at every access.
+// The two functions below are chosen once at start-up, so that no condition is evaluated at each access.
 
 /** Load with acquire order: everything that the writer stored before the value is visible after it. */
 export const loadInt32Acquire: (words: Int32Array, index: number) => number = IS_STRONGLY_ORDERED ? loadPlain : load;
@@ -48,7 +52,7 @@ export function fullFence(): void {
   word[1] = load(word, 0); // the result is stored so that the compiler can't drop the load
 }
 
-/** Call it after a release store: no later store becomes visible before that one. */
+/** A fence to call after a release store. It keeps later stores from becoming visible before the release store. */
 export function fenceAfterRelease(): void {
   word[1] = load(word, 0);
 }

@@ -34,7 +34,7 @@ export class BroadcastReceiver {
   offset = 0;
   /** Length of the message body in bytes. */
   length = 0;
-  /** How often the transmitter has overtaken this receiver, which lost messages then. */
+  /** How often the transmitter has overtaken this receiver. Each time, the receiver has lost messages. */
   lappedCount = 0;
   private readonly tailIntentOffset: number;
   private readonly tailOffset: number;
@@ -95,7 +95,7 @@ export class BroadcastReceiver {
 
   /** Returns whether the current message has not been overwritten since `receiveNext`. */
   validate(): boolean {
-    fullFence(); // reads the message before the tail intent
+    fullFence(); // the message must be read before the tail intent is read
     return this.isWhole(this.cursor);
   }
 

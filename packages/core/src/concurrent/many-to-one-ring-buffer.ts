@@ -247,7 +247,8 @@ export class ManyToOneRingBuffer {
       if (!(tail >= 0 && (tail & 7) === 0)) {
         throwCorruptPosition('tail', tail);
       }
-      // The head may have passed the tail that was read above, but not the present one.
+      // Other threads may have moved the head past the tail that was read above. The ring is corrupt only if the head
+      // is also past the current tail.
       if (head > tail && buffer.getInt64Volatile(this.tailOffset) === tail) {
         throwCorruptPosition('head', head);
       }

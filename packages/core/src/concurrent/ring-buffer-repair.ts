@@ -71,6 +71,8 @@ export function unblockRing(buffer: AtomicBuffer, capacity: number, head: number
 }
 
 /**
+ * Turns a claim whose length was never written into padding. The claim ends where the next record starts.
+ *
  * @param hasWrapped whether there are also claims at the start of the buffer. Then the claim may extend to the end of
  * the buffer.
  */
@@ -80,7 +82,7 @@ function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number,
     next += RECORD_ALIGNMENT;
   }
   if (next >= limit && !(hasWrapped && buffer.getInt32Volatile(0) !== 0)) {
-    return false; // no record after it yet: the next one to be claimed will mark its end
+    return false; // No record follows the claim yet, so its end is unknown until a producer claims the next record.
   }
   // The producer may have continued meanwhile and written its length. Then `next` may be inside its message.
   for (let i = next - RECORD_ALIGNMENT; i >= headIndex; i -= RECORD_ALIGNMENT) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings row that driver, archive and cluster have in common for the modes of their files. */
+/** The setting for the permissions of new files. The driver, the archive and the cluster share it. */
 import { choice } from './setting-kinds.ts';
 
 export const fileAccessSetting = choice(['owner', 'group', 'umask'], {

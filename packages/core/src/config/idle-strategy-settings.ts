@@ -16,9 +16,9 @@ import { text } from './setting-kinds.ts';
 import type { Setting } from './settings.ts';
 
 /**
- * Name of the idle strategy: an alias or the class name of Java Aeron.
+ * Creates the setting that names an idle strategy. Its value is an alias or a class name of Java Aeron.
  *
- * @param defaultName undefined if another setting provides the default.
+ * @param defaultName the default strategy, or undefined if another setting provides the default.
  * @param thread describes the thread in the documentation.
  */
 export function idleStrategySetting<const D extends string | undefined>(
@@ -36,7 +36,7 @@ export function idleStrategySetting<const D extends string | undefined>(
   return setting as Setting<undefined extends D ? string | undefined : string, string>;
 }
 
-/** Arguments of the strategy that `property` names. */
+/** Creates the setting for the arguments of the idle strategy that the setting `property` selects. */
 export function idleStrategyArgsSetting(property: string): Setting<string | undefined, string> {
   return text({
     property: `${property}.init.args`,
@@ -97,7 +97,8 @@ const STRATEGIES: Readonly<Record<string, Row>> = {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],
     create: (_alias, dependencies) => createBackoff(dependencies.initArgs),
   },
-  // The runner of a thread does the sleeping: see threads/wake-idle.ts. Arguments ask for the plain backoff.
+  // The thread's runner does the sleeping for this strategy: see threads/wake-idle.ts. If arguments are given, the
+  // ordinary backoff strategy is used instead.
   wake: {
     otherNames: [],
     create: (alias, { initArgs }) =>

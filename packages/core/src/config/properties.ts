@@ -52,8 +52,8 @@ function logicalLines(text: string): LogicalLine[] {
   for (const [index, physical] of text.split(/\r\n|\n|\r/).entries()) {
     const content = physical.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
-    // Within a continued value, Aeron's C parser skips empty lines and comments. The Java parser takes a
-    // comment for text.
+    // Empty lines and comments are skipped even within a continued value, as in Aeron's C parser. The Java parser
+    // treats such a comment as part of the value.
     if (content === '' || isComment) {
       continue;
     }

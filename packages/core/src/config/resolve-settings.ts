@@ -20,19 +20,20 @@ import {
 export interface SettingsSources<T> {
   readonly options?: SettingsOptions<T>;
   /**
-   * How the user wrote the options, for error messages: `--timeout` for `timeoutMs`. Default: the keys of the table.
+   * The names under which the user has given the options, such as `--timeout` for `timeoutMs`. Error messages use these
+   * names. Default: the keys of the table.
    */
   readonly optionNames?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Tells whether `debugTimeoutNs` applies. Default: it does not. */
+  /** Tells whether the process is being debugged, in which case `debugTimeoutNs` applies. Default: not debugged. */
   readonly host?: { isDebugged(): boolean };
 }
 
 /**
- * The row `debugTimeoutNs` of tables whose rows have a `debugFactor`.
+ * Creates the setting `debugTimeoutNs`, for a table in which some rows have a `debugFactor`.
  *
- * @param replaced the properties of those rows, as text.
+ * @param replaced a text for the documentation that lists the properties of those rows.
  */
 export function debugTimeoutSetting(replaced: string) {
   return duration({
@@ -100,7 +101,7 @@ export function splitOptions<T extends object, K extends keyof T>(options: T, de
 interface Found {
   readonly input: unknown;
   readonly name: string;
-  /** Text in parentheses for the error message; empty if the name says enough. */
+  /** Says in parentheses where the value comes from, for the error message. Empty if the name makes that clear. */
   readonly origin: string;
 }
 

@@ -16,7 +16,7 @@ import {
 import type { Parsed, Setting, SettingInfo } from './settings.ts';
 
 interface Info<D> extends SettingInfo {
-  /** In the format that users write. Without a default, the setting is unset. */
+  /** The default value, in the format that users write. Without a default, the setting is unset. */
   readonly default?: D;
 }
 
@@ -30,10 +30,11 @@ interface QuantityInfo extends Info<string> {
 type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
 
 /**
- * One of Aeron's settings that has no effect here. It is accepted and validated, so that a configuration for
- * Aeron works. The component must report it at its start, with `ignoredSettingNotices`.
+ * Marks one of Aeron's settings as having no effect here. The setting is still accepted and validated, so that a
+ * configuration written for Aeron works. The component must report the setting at its start, with
+ * `ignoredSettingNotices`.
  *
- * @param row has no default, so that a value shows that the user has given one.
+ * @param row the setting. It must have no default, so that any value is known to come from the user.
  * @param reason completes the sentence "It has no effect here, because …".
  */
 export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I> {
@@ -44,7 +45,7 @@ export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I>
   return Object.freeze({ ...row, doc, ignoredBecause: reason });
 }
 
-/** A duration in ns. Options: ns as a number, or a text such as `'500ms'`. */
+/** A duration setting in ns. An option can give it as a number of ns, or as a text such as `'500ms'`. */
 export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseDurationNs, {
     kind: 'duration',
@@ -55,20 +56,20 @@ export function duration<const S extends QuantityInfo>(info: S): Setting<Unless<
 }
 
 /**
- * A duration in ms, for the few settings that Java Aeron counts in ms. Options: ms as a number, or a text such as
- * `'10s'`.
+ * A duration setting in ms, for the few settings that Java Aeron counts in ms. An option can give it as a number of ms,
+ * or as a text such as `'10s'`.
  */
 export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   const setting = quantity(info, parseDurationMs, {
     kind: 'duration',
     expected: `${DURATION_FORMS}, or a number of ms`,
-    format: String, // Java Aeron reads only this form
+    format: String, // a bare number, because Java Aeron reads no other form
     ...readBounds(info, parseDurationMs),
   });
   return Object.freeze({ ...setting, defaultText: info.default });
 }
 
-/** A number of bytes. Options: a number, or a text such as `'64k'`. */
+/** A size setting in bytes. An option can give it as a number, or as a text such as `'64k'`. */
 export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseSize, {
     kind: 'size',
@@ -119,7 +120,7 @@ export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S,
   });
 }
 
-/** A number with all 64 bits, such as a tag. Options: a bigint, or a whole number. */
+/** A setting for a number with all 64 bits, such as a tag. An option can give it as a bigint or a whole number. */
 export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, bigint>, bigint | number> {
   const parse = (text: string): Parsed<bigint> => {
     const value = /^[+-]?\d+$/.test(text) ? BigInt(text.replace('+', '')) : undefined;

@@ -12,8 +12,8 @@ const HELP_COLUMNS = 100;
 const HELP_INDENT = 6;
 
 /**
- * Lists the properties of some tables for `--help`, by group: the basic ones, or all. One that several tables have is
- * listed once.
+ * Lists the properties of some tables for `--help`, by group. It lists only the basic properties unless `listsAll` is
+ * true. A property that occurs in several tables is listed once.
  */
 export function helpText(tables: readonly SettingsTable[], listsAll: boolean): string {
   const groups = new Map<string, string[]>();
@@ -75,7 +75,7 @@ function code(text: string | undefined): string {
   return text === undefined || text === '' ? '–' : `\`${text}\``;
 }
 
-/** Breaks a text into lines for a terminal, each with so many spaces before it. */
+/** Breaks a text into lines for a terminal, and indents each line by `indentLength` spaces. */
 export function wrapWords(doc: string, indentLength: number): string[] {
   const indent = ' '.repeat(indentLength);
   const lines: string[] = [];

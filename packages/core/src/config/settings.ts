@@ -15,7 +15,7 @@ export interface SettingInfo {
   /** While the process is debugged, `aeron.debug.timeout` in ns times this factor replaces the value. */
   readonly debugFactor?: number;
   /**
-   * Whether a team needs to know this setting for production. `--help` and the settings page show those first
+   * Whether a team needs to know this setting for production. `--help` and the settings page show such settings first
    * (ADR 250).
    */
   readonly isBasic?: boolean;
@@ -24,10 +24,10 @@ export interface SettingInfo {
 }
 
 /**
- * One row.
+ * One row of a settings table, which describes one setting.
  *
- * @typeParam V type in the resolved configuration.
- * @typeParam I type of the option. A text is always accepted, too.
+ * @typeParam V the type of the value in the resolved configuration.
+ * @typeParam I the type of the option. A text is always accepted, too.
  */
 export interface Setting<V, I = V> extends SettingInfo {
   /** Name of the kind, for the documentation. */
@@ -38,7 +38,7 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly bounds: string;
   /** The value if no source has one. */
   readonly defaultValue: V;
-  /** Set for one of Aeron's settings that is accepted, but has no effect. It says why. */
+  /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
   readonly ignoredBecause?: string;
   /** Converts a text to a value. */
   parse(text: string): Parsed<V>;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A counter in shared memory. Most counters have a single writer: `set` and the methods with `Release` or `Plain` in
- * their names are for those. The other methods are atomic and can be used by several writers.
+ * A counter in shared memory. Most counters have a single writer. `set` and the methods with `Release` or `Plain` in
+ * their names are only for such counters. The other methods are atomic and can be used by several writers.
  *
  * @hot
  */
@@ -18,7 +18,7 @@ import { counterOffset } from './counters-descriptor.ts';
 
 const current = new Int64Cell();
 
-/** Where an AtomicCounter was allocated. */
+/** The allocator of an AtomicCounter. It frees the counter and changes its label. */
 export interface CounterOwner {
   free(counterId: number): void;
   appendToLabel(counterId: number, suffix: string): void;
@@ -65,7 +65,7 @@ export class AtomicCounter {
     return loadInt64Volatile(this.buffer, this.offset >> 3);
   }
 
-  /** As `get`, without allocating. @returns whether the cell had another value. @internal */
+  /** As `get`, but reads into a cell, without allocating. @returns whether the cell's value has changed. @internal */
   getInto(cell: Int64Cell): boolean {
     const before = cell.value;
     loadInt64VolatileCell(this.buffer, this.offset >> 3, cell);
@@ -77,7 +77,7 @@ export class AtomicCounter {
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
   }
 
-  /** As `setFrom`, but does not write a value that the counter has already. @internal */
+  /** As `setFrom`, but skips the write if the counter already has this value. @internal */
   updateFrom(cell: Int64Cell): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     if (cell.value !== current.value) {
@@ -93,14 +93,14 @@ export class AtomicCounter {
     }
   }
 
-  /** As `getAndAddRelease`, without a result that could be allocated. */
+  /** As `getAndAddRelease`, but returns nothing, because V8 could allocate the result. */
   addRelease(delta: number): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     current.value += delta;
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, current);
   }
 
-  /** Without memory order. For the single writer, or where an old value does no harm. */
+  /** Reads the value without memory ordering. Use it in the single writer, or where a stale value does no harm. */
   getPlain(): number {
     return loadInt64(this.buffer, this.offset >> 3);
   }
@@ -138,12 +138,12 @@ export class AtomicCounter {
     return this.buffer.getAndAddInt64(this.offset, delta);
   }
 
-  /** For a single writer. @returns the previous value. */
+  /** Adds 1, for a counter with a single writer. @returns the previous value. */
   incrementRelease(): number {
     return this.getAndAddRelease(1);
   }
 
-  /** For a single writer. @returns the previous value. */
+  /** Adds `delta`, for a counter with a single writer. @returns the previous value. */
   getAndAddRelease(delta: number): number {
     const before = loadInt64(this.buffer, this.offset >> 3);
     storeInt64Release(this.buffer, this.offset >> 3, before + delta);

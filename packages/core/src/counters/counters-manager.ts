@@ -47,7 +47,7 @@ export class CountersManager extends CountersReader {
   private readonly freeList: number[] = [];
   private highWaterMarkId = -1;
 
-  /** @param metadata and `values` are zeroed. See CountersReader for their lengths. */
+  /** @param metadata the metadata buffer. It and `values` must be zeroed. See CountersReader for their lengths. */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer, options: CountersManagerOptions) {
     super(metadata, values);
     this.epochClock = options.epochClock;
@@ -171,7 +171,8 @@ export class CountersManager extends CountersReader {
     }
     const [counterId] = this.freeList.splice(index, 1) as [number];
     const offset = counterOffset(counterId);
-    // Registration id first: a reader that looks for it must stop matching before the value changes.
+    // The registration id is cleared first. A reader that identifies the counter by its registration id must see a
+    // mismatch before the value changes.
     this.valuesBuffer.putInt64Release(offset + COUNTER_REGISTRATION_ID_OFFSET, 0);
     this.valuesBuffer.putInt64(offset + COUNTER_OWNER_ID_OFFSET, 0);
     this.valuesBuffer.putInt64(offset + COUNTER_REFERENCE_ID_OFFSET, 0);
@@ -179,7 +180,8 @@ export class CountersManager extends CountersReader {
     return counterId;
   }
 
-  // To the front of the list: if a later id was allocated first, readers would stop at this unused one and miss it.
+  // Returns the id of a failed allocation to the front of the free list, so that it is used next. Readers stop at the
+  // first unused record, so they would miss a counter with a higher id.
   private giveBack(counterId: number): void {
     const offset = counterMetadataOffset(counterId);
     this.metadataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);

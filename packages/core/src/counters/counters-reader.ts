@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads counters, also those of another process that changes them meanwhile. Can be used in any thread. Lengths in the
- * memory are limited to the size of a record.
+ * Reads counters, even while another process changes them. It can be used in any thread. A length that is read from the
+ * shared memory is clamped to the size of a record.
  *
  * @source agrona/CountersReader
  */
@@ -76,7 +76,9 @@ export class CountersReader {
   }
 
   /**
-   * @param registrationId as a bigint if it needs all 64 bits, such as that of a static counter.
+   * Finds a counter by its registration id.
+   *
+   * @param registrationId pass a bigint if the id needs all 64 bits, as the id of a static counter may.
    * @returns the id of the first counter with this registration id, or NULL_COUNTER_ID.
    */
   findByRegistrationId(registrationId: number | bigint): number {
@@ -114,9 +116,9 @@ export class CountersReader {
   }
 
   /**
-   * The value with acquire order. All `getCounter…` methods:
+   * Returns the value of a counter, read with acquire order.
    *
-   * @throws AeronError INVALID_ARGUMENT for an id that is out of range.
+   * @throws AeronError INVALID_ARGUMENT for an id that is out of range, as do all `getCounter…` methods.
    */
   getCounterValue(counterId: number): number {
     return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId));
@@ -162,7 +164,7 @@ export class CountersReader {
     return this.metadataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
 
-  /** Epoch ms from which on the id can be reused; the largest int64 while the counter is allocated. */
+  /** The time in epoch ms from which the id can be reused. It is the largest int64 while the counter is allocated. */
   getFreeForReuseDeadlineMs(counterId: number): number {
     return this.metadataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
   }

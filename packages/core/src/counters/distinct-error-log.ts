@@ -72,7 +72,7 @@ export class DistinctErrorLog {
     return true;
   }
 
-  /** Claims the next free space by writing the negative length, at which readers stop. */
+  /** Claims the next free space by writing the record's length as a negative number. Readers stop at such a record. */
   #claim(length: number): number {
     for (;;) {
       const offset = this.#nextOffset;
@@ -141,7 +141,7 @@ export interface DistinctError {
   readonly observationCount: number;
   readonly firstObservationMs: number;
   readonly lastObservationMs: number;
-  /** Includes stack traces. Raw text from shared memory: make it printable before printing. */
+  /** The error with its stack traces. The text comes unchecked from shared memory, so make it printable first. */
   readonly text: string;
 }
 
@@ -181,9 +181,11 @@ export function savedErrorsPath(prefix: string, epochMs: number): string {
 }
 
 /**
- * Writes errors to a new file. It may lie in a directory of all users, so a name that is taken is never used.
+ * Writes errors to a new file. The file may be in a directory that all users can write to, so an existing file is never
+ * opened. Another name is chosen instead.
  *
- * @returns the path. @throws what the file system reports, and then leaves no file.
+ * @returns the path of the file.
+ * @throws the error of the file system. In that case, no file is left behind.
  */
 export function saveErrorText(
   { files, clock }: Pick<Platform, 'files' | 'clock'>,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed
- * counter, but not within the first second. A check shortly before each write is therefore enough to never overwrite
- * another counter. A read is checked afterwards. See ADR 256.
+ * Safe access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a
+ * freed counter, but not within the first second. Checking the counter shortly before each write is therefore enough to
+ * never overwrite another counter. For a read, the check comes after the read. See ADR 256.
  */
 import { storeInt32Release } from '../buffer/memory-order.ts';
 import { AtomicCounter } from './atomic-counter.ts';
@@ -18,8 +18,8 @@ import {
 import type { CountersReader } from './counters-reader.ts';
 
 /**
- * The registration id shares its cache line with the value. Reading it before each store is slow while others poll the
- * value.
+ * The interval at which `set` checks the registration id. A check before every store would be slow, because the
+ * registration id shares a cache line with the value, which other threads poll.
  */
 const ID_CHECK_INTERVAL_NS = 100_000;
 
@@ -34,11 +34,12 @@ export function counterReference(counters: CountersReader, counterId: number): C
 }
 
 /**
- * Reads several fields of a counter as one.
+ * Reads several fields of a counter, and makes sure that they all belong to the same counter.
  *
- * @param read must check that this is the wanted counter, and copy all that is needed of it. It may see a cleared key
- * or the fields of two counters, and then its result is dropped. So it must not act on what it reads.
- * @returns undefined unless the id has belonged to one counter for the whole time.
+ * @param read a function that checks that this is the wanted counter, and copies the fields that it needs. It may see a
+ * cleared key, or the fields of two different counters. Its result is then dropped, so it must not act on what it
+ * reads.
+ * @returns the result of `read`, or undefined unless the id has belonged to one counter for the whole time.
  */
 export function readCounter<T>(
   counters: CountersReader,
@@ -64,7 +65,10 @@ export function readCounter<T>(
   }
 }
 
-/** The state changes before the key is cleared, and the registration id changes before the id is allocated again. */
+/**
+ * Whether the id still belongs to the counter with this registration id. These two checks are enough: the state changes
+ * before the key is cleared, and the registration id changes before the counter id is allocated again.
+ */
 function isStill(counters: CountersReader, counterId: number, registrationId: number): boolean {
   return (
     counters.getCounterState(counterId) === CounterState.ALLOCATED &&
@@ -81,7 +85,8 @@ export function readCounters<T>(
   const results: T[] = [];
   const readIfOfType = (id: number): T | undefined => (counters.getCounterTypeId(id) === typeId ? read(id) : undefined);
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    // This first look at the type keeps the search away from the cache lines of other counters' values.
+    // The type is checked before `readCounter`, so that the search does not touch the cache lines that hold the values
+    // of other counters.
     const foundTypeId = counters.metadataBuffer.getInt32(id * COUNTER_METADATA_LENGTH + COUNTER_TYPE_ID_OFFSET);
     const result = foundTypeId === typeId ? readCounter(counters, id, readIfOfType) : undefined;
     if (result !== undefined) {
@@ -98,7 +103,7 @@ export function counterValueOf(counters: CountersReader, typeId: number, registr
   )[0];
 }
 
-/** A counter that is used for longer than one read. */
+/** A handle for repeated reads and writes of a counter that its owner may free at any time. */
 export class GuardedCounter {
   readonly #counters: CountersReader;
   readonly #reference: CounterReference;
@@ -124,7 +129,7 @@ export class GuardedCounter {
     return this.#reference.counterId;
   }
 
-  /** Whether the id still belongs to Aerond counter. */
+  /** Whether the id still belongs to the counter for which this object was created. */
   get isOurs(): boolean {
     const { metadataBuffer, valuesBuffer } = this.#counters;
     return (
@@ -134,8 +139,8 @@ export class GuardedCounter {
   }
 
   /**
-   * The value with acquire order. After the counter was freed: its last value, or undefined once the id belongs to
-   * another counter.
+   * Reads the value with acquire order. After the counter was freed, this returns its last value. Once the id belongs
+   * to another counter, it returns undefined.
    */
   get(): number | undefined {
     const value = this.#counter.get();
@@ -167,7 +172,10 @@ export class GuardedCounter {
     return this.isOurs && this.#counter.compareAndSet(expected, value);
   }
 
-  /** Usually only the low word changes. `AtomicCounter.set` would wait for the cache line, which readers hold. */
+  /**
+   * Stores only the low word if the high word is unchanged, which is the usual case. `AtomicCounter.set` is slower,
+   * because it waits for the cache line that readers hold.
+   */
   #store(value: number): void {
     const highWord = Math.floor(value / 2 ** 32);
     if (highWord === this.#highWord) {

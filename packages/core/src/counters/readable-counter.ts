@@ -72,7 +72,7 @@ export class ReadableCounter {
 
   /** Text for logs: id, value and label. */
   toString(): string {
-    const isMapped = this.values.bytes.length > 0; // else the client has closed and its memory has gone
+    const isMapped = this.values.bytes.length > 0; // The memory is unmapped once the client has closed.
     const content = isMapped ? ` value=${this.get()} label=${this.label}` : '';
     return `ReadableCounter{counterId=${this.counterId} isClosed=${this.closed}${content}}`;
   }

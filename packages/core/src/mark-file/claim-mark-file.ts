@@ -23,7 +23,7 @@ import { deleteUnfinished, MarkFile } from './mark-file.ts';
 import { MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
-/** Errors are recorded in memory of the process if there is less room than this in the file. */
+/** The minimum room for the error log in the file. With less room, errors are recorded in process memory. */
 const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 
 export interface MarkFileOptions extends SaveErrorsOptions {
@@ -34,15 +34,21 @@ export interface MarkFileOptions extends SaveErrorsOptions {
   /** Writes the message header at the start of the file, and nothing else. */
   readonly writeMessageHeader: (buffer: AtomicBuffer) => void;
   /**
-   * Checks an existing file before it is changed. Its version is 0 if its first start was interrupted.
+   * Checks an existing file before it is changed. The file's version is 0 if the server's first start was interrupted.
    *
-   * @returns the layout of the file if it is an old one, which is then converted.
+   * @returns the layout of the file if that is an old layout. The file is then converted.
    * @throws Error if this release can't use the file.
    */
   readonly checkExisting?: (buffer: AtomicBuffer) => MarkFileLayout | undefined;
-  /** Version for the file if the start fails. Default: an existing file keeps its version, and a new one is deleted. */
+  /**
+   * The version to write to the file if the start fails. By default, an existing file keeps its version, and a new file
+   * is deleted.
+   */
   readonly failedVersion?: number;
-  /** Owners update their timestamp every second. Default 10 000. */
+  /**
+   * How old an owner's timestamp must be for the owner to count as dead. Owners update their timestamp every second.
+   * Default 10 000.
+   */
   readonly livenessTimeoutMs?: number;
   /** Ends the wait for the last owner. */
   readonly signal?: AbortSignal | undefined;
@@ -118,10 +124,10 @@ export async function startWithMarkFile<T>(
   }
 }
 
-/** What the steps after the claim work with. */
+/** The claimed file, as the later steps of `claimMarkFile` need it. */
 interface Claim {
   readonly buffer: AtomicBuffer;
-  /** Undefined if the file has the present layout. */
+  /** The layout from which the file must be converted, or undefined if it has the current layout. */
   readonly oldLayout: MarkFileLayout | undefined;
 }
 
@@ -132,7 +138,7 @@ function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boo
     return true;
   } catch (error) {
     if (file.length() >= layout.errorLog) {
-      return false; // a full disk must not keep a server from starting, which may be needed to free space
+      return false; // A full disk must not keep a server from starting, because the server may be needed to free space.
     }
     throw asFileError(error, 'create', path, length);
   }
@@ -159,7 +165,10 @@ function openErrorLog(
   return AtomicBuffer.allocate(ERROR_LOG_MIN_LENGTH);
 }
 
-/** Converts an old layout and writes the fields that `MarkFileLayout` names. The file looks claimed at every moment. */
+/**
+ * Converts an old layout, and writes the fields that `MarkFileLayout` names. Other processes see the file as claimed
+ * during all of these writes.
+ */
 function writeOwner(
   { clock, host }: MarkFilePlatform,
   { layout, writeMessageHeader }: MarkFileOptions,
@@ -176,7 +185,7 @@ function writeOwner(
   return header;
 }
 
-/** Clears the header but for the message header and the timestamp. */
+/** Clears the file's header, except for the message header and the activity timestamp. */
 function clearFields(buffer: AtomicBuffer, { activityTimestamp, errorLog }: MarkFileLayout): void {
   const end = activityTimestamp + BigInt64Array.BYTES_PER_ELEMENT;
   buffer.setMemory(MESSAGE_HEADER_LENGTH, activityTimestamp - MESSAGE_HEADER_LENGTH, 0);
@@ -205,7 +214,7 @@ export function lockFile(file: OpenFile): boolean {
 }
 
 export interface LastOwnerOptions {
-  /** In the layout of the last owner. */
+  /** The header of the file, in the layout that the last owner has used. */
   readonly header: MarkFileHeader;
   readonly path: string;
   readonly isLocked: boolean;
@@ -234,7 +243,7 @@ export async function awaitClaim(
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
-  // Java Aeron gives no sign of life while it starts, so here only its process id can tell.
+  // Java Aeron does not update its timestamp while it starts, so only its process id shows whether it is alive.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
     throw activeError(path, `another process is starting: pid=${header.pid}`);
   }
@@ -283,7 +292,8 @@ export function saveOldErrors(
     notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
     return usedLength;
   }
-  // Each election leaves a warning, which is no reason for alarm at a start weeks later.
+  // Each election logs a warning. If the log has only warnings, the notice should not alarm an operator who restarts
+  // the server weeks later.
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   notice(
@@ -313,9 +323,9 @@ function usedErrorLogLength(errorLog: AtomicBuffer): number {
 const LIVENESS_TIMEOUT_MS = 10_000;
 
 /**
- * For tools: keeps the owner of a mark file from starting, without changing the file.
+ * Locks a mark file without changing it, so that its server can't start while a tool is at work.
  *
- * @returns what unlocks it again; undefined if the owner is running.
+ * @returns a function that unlocks the file, or undefined if the server is running.
  */
 export function lockUnusedMarkFile(
   platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>,

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The header of a mark file, as far as its owner is concerned: who owns the server's directory, and whether it still
- * lives.
+ * The fields of a mark file's header that say who owns the server's directory, and whether that owner is still alive.
  *
- * Java Aeron detects an owner by its activity timestamp alone. We also lock the file, and note in unused bytes of
- * the header that we did. If the lock of such an owner is free, then its process has ended, and a restart need not wait
- * until the timestamp is old.
+ * Java Aeron detects an owner by its activity timestamp alone. We also lock the file, and write a lock mark to unused
+ * bytes of the header. If the header has that mark but the lock is free, the owner's process has ended. A restart then
+ * need not wait until the timestamp is old.
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
@@ -23,7 +22,7 @@ export interface MarkFileLayout {
   readonly startTimestamp: number;
   /** Process id, int64. */
   readonly pid: number;
-  /** 8 bytes that are unused by Java Aeron. */
+  /** The mark that says that the owner has locked the file. It takes 8 bytes that Java Aeron does not use. */
   readonly lockMark: number;
   /** The distinct error log, up to the end of the file. */
   readonly errorLog: number;
@@ -31,8 +30,8 @@ export interface MarkFileLayout {
 
 const CLOSED = -1;
 /**
- * Keeps other implementations away during a start that takes long. They take any time in the future for recent
- * activity.
+ * How far in the future a starting owner sets its activity timestamp. Other implementations treat a future time as
+ * recent activity, so they do not claim the file during a long start.
  */
 const START_AHEAD_MS = 60_000;
 
@@ -74,7 +73,7 @@ export class MarkFileHeader {
 
   /** Claims the file if its timestamp still is `expectedMs`. Atomic among all implementations. */
   tryClaim(expectedMs: number, nowMs: number): boolean {
-    // A damaged timestamp may have more bits than a number holds.
+    // The exchange uses BigInts, because a damaged timestamp may have more bits than a number holds.
     const { bigInt64 } = this.#buffer;
     const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
     const exact = Atomics.load(bigInt64, index);
@@ -93,8 +92,8 @@ export class MarkFileHeader {
   }
 
   /**
-   * Whether the present owner held the lock, since this machine was started. Another implementation that claims the
-   * file changes the owner's fields and with them the expected mark.
+   * Whether the owner that the header names has locked the file since this machine booted. If another implementation
+   * claims the file, it changes the owner's fields, and the stored mark no longer matches them.
    */
   isLockMarked(bootId: string | undefined): boolean {
     return (
@@ -116,7 +115,7 @@ export class MarkFileHeader {
     this.putActive(CLOSED);
   }
 
-  /** A hash of machine start and owner, 1 to 2^52. */
+  /** Computes the lock mark: a hash of the boot id, the owner's process id and its start time, from 1 to 2^52. */
   #lockMark(bootId: string): number {
     const startMs = this.#buffer.getInt64Volatile(this.#layout.startTimestamp);
     const text = `${bootId} ${this.pid} ${startMs}`;

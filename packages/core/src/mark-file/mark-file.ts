@@ -41,7 +41,7 @@ export class MarkFile {
     this.#cancelOnExit = claimed.platform.host.onExit(() => this.close());
   }
 
-  /** Completes the start: now others read the header. */
+  /** Completes the start by writing the version. Other processes read the header from then on. */
   signalReady(version: number, nowMs: number): void {
     const { header, mapped } = this.#claimed;
     this.#isReady = true;
@@ -51,10 +51,10 @@ export class MarkFile {
   }
 
   /**
-   * Call it every second, also during a start that takes long.
+   * Updates the activity timestamp. Call it every second, also during a long start.
    *
-   * @throws AgentTerminationError if the file was removed. Nothing keeps a second owner out then, and what is written
-   * there is lost.
+   * @throws AgentTerminationError if the mark file was removed. A second owner could then claim the directory, and
+   * anything written to the removed file is lost.
    */
   updateActivity(nowMs: number): void {
     if (this.#isClosed) {
@@ -96,14 +96,17 @@ export class MarkFile {
   }
 }
 
-/** Deletes a mark file whose first start has failed: other implementations would wait for its version. */
+/**
+ * Deletes the mark file after a failed first start. The file has no version, and other implementations would wait for
+ * one to appear.
+ */
 export function deleteUnfinished(files: Files, file: OpenFile): void {
   try {
     if (file.linkCount() > 0) {
       files.deleteFile(file.path);
     }
   } catch {
-    // The next start of ours works with such a file, too.
+    // The failure does no harm to this implementation, which can start with an unfinished mark file.
   }
 }
 

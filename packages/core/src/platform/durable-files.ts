@@ -2,7 +2,7 @@
 /** Changes of whole files that survive a power failure. */
 import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
-/** Windows reports a missing permission as EPERM. */
+/** The error codes for a missing permission. Windows uses EPERM. */
 const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
 
 /** Replaces a file, and returns when that is on the disk. After a crash it has either its old or its new content. */
@@ -11,7 +11,12 @@ export function replaceFile(files: Files, path: string, content: Uint8Array): vo
   files.syncDirectory(directoryOf(path));
 }
 
-/** The first half of `replaceFile`, for a caller that keeps the file open. @returns the path to rename. */
+/**
+ * Writes and syncs the new content under a temporary name. This is the first half of `replaceFile`, for a caller that
+ * keeps the file open.
+ *
+ * @returns the temporary path, which the caller must rename.
+ */
 export function writeReplacement(files: Files, path: string, content: Uint8Array): string {
   files.write(`${path}.new`, content);
   syncFile(files, `${path}.new`);
@@ -41,7 +46,7 @@ export function withOpenFile<Result>(
   }
 }
 
-/** Forces a file to disk that is not open. */
+/** Opens a file, forces it to disk, and closes it again. */
 export function syncFile(files: Files, path: string): void {
   withOpenFile(files, path, 'read-write', (file) => file.sync());
 }
@@ -61,7 +66,7 @@ export function syncNamesAbove(files: Files, directory: string): void {
       files.syncDirectory(directory.slice(0, end) || '/');
     } catch (error) {
       if (REFUSAL_CODES.has((error as { readonly code?: unknown }).code)) {
-        return; // it belongs to somebody else, so it was there before
+        return; // The directory belongs to another user, so it is not new and needs no sync.
       }
       throw error;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rules for mapped ranges, the same for all providers. Access to mapped memory beyond the end of the file would crash
- * the process.
+ * Checks of file ranges before they are mapped, shared by all mapping providers. The checks matter because access to
+ * mapped memory beyond the end of the file would crash the process.
  */
 import { AeronError } from '@aeron/base/internal';
 import type { MapOptions } from './platform.ts';
@@ -54,7 +54,10 @@ export function asFileError(error: unknown, action: string, path: string, length
   return new AeronError(kind, `can't ${action} file: ${code} path=${path}${size}`, { cause: error });
 }
 
-/** Whether a range lies within a mapping. The operating system would apply a call to whatever lies behind it. */
+/**
+ * Whether a range lies within a mapping. Check this before a system call on the range, which would otherwise affect the
+ * memory beyond the mapping.
+ */
 export function isInside(mapping: { readonly length: number }, offset: number, length: number): boolean {
   return offset >= 0 && length >= 0 && offset + length <= mapping.length;
 }

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The check that comes before the first write to a directory, because each start repairs what it can't read. */
+/**
+ * Refuses a directory that has files from a newer release. The check must come before the first write to the directory,
+ * because a starting server would otherwise "repair" the files that it can't read.
+ */
 import { FORMATS, type Format, MAX_FORMAT_HEADERS_LENGTH, refuseNewerFormats } from '../base/formats.ts';
 import { withOpenFile } from './durable-files.ts';
 import type { Files } from './platform.ts';
 
-/** The reader of such a file reports that in its own words, or repairs it. It checks the format headers again. */
+/**
+ * The errors for which this check skips a file. The code that reads the file later reports the problem or repairs the
+ * file, and it checks the format headers again.
+ */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
 
 /** Reads the format headers of our files in a directory, which need not exist. @throws AeronError FORMAT_TOO_NEW. */

@@ -11,7 +11,7 @@ import type { Scheduler } from '@aeron/base/internal';
 export const PORT_MAX = 65_535;
 
 /**
- * Read the clocks once per duty cycle, because each reading takes time.
+ * The wall clock and the monotonic clock. Read them only once per duty cycle, because each reading takes time.
  *
  * @source agrona/NanoClock
  */
@@ -21,13 +21,13 @@ export interface Clock {
   /** Monotonic time in ns. Its zero is arbitrary and the same for all threads of a process. Exact for 104 days. */
   nanoTime(): number;
   /**
-   * Makes `nanoTime` leave out the pauses of the whole process, in all of its threads. The caller must read it at least
-   * once a second. Absent if the clock has no such pauses.
+   * Makes `nanoTime`, in all threads, leave out the periods in which the whole process was paused. The caller must then
+   * read `nanoTime` at least once a second. Absent if the clock has no such pauses.
    *
    * @returns a function that ends the request.
    */
   leaveOutPauses?(): () => void;
-  /** Like `nanoTime`, but with the pauses that it leaves out. Absent if the clock has no such pauses. */
+  /** Like `nanoTime`, but includes the pauses that `nanoTime` leaves out. Absent if the clock has no such pauses. */
   elapsedNs?(): number;
 }
 
@@ -41,10 +41,10 @@ export type PathKind = 'file' | 'directory' | 'other' | 'none';
  */
 export type FileMode = 'read' | 'read-write' | 'create' | 'open-or-create';
 
-/** An open file. All calls block, and name the position, so that there is no shared cursor. */
+/** An open file. All calls block. Each read or write names its position, so there is no shared cursor. */
 export interface OpenFile {
   readonly path: string;
-  /** Bytes. */
+  /** The length of the file in bytes. */
   length(): number;
   /**
    * Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows
@@ -52,10 +52,10 @@ export interface OpenFile {
    */
   linkCount(): number;
   /**
-   * Finds where the first part at or behind `position` begins that was never written, in units of the file system's
-   * blocks. After a crash, this tells lost data from zeros that were written.
+   * Returns the start of the first hole at or after `position`. A hole is a part of the file that was never written, in
+   * whole blocks of the file system. After a crash, this distinguishes lost data from zeros that were written.
    *
-   * @returns the length of the file if there is none; undefined if the file system does not tell.
+   * @returns the length of the file if there is no hole; undefined if the file system does not tell.
    */
   nextHole(position: number): number | undefined;
   /** As `nextHole`, for the next part that was written. */
@@ -86,13 +86,15 @@ export interface OpenFile {
    * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed
    * meanwhile. The thread's event loop must turn for `state` to change.
    *
-   * @param includesMetadata as `sync` instead.
+   * @param includesMetadata true to sync the metadata too, as `sync` does.
    */
   startSync(includesMetadata?: boolean): FileSync;
   /**
-   * Locks the file for this opening of it, without waiting. The operating system releases the lock when the file is
-   * closed or the process ends, however that happens. `busy`: another opening has the lock, in this or another process.
-   * `unsupported`: the platform or the file system has no such locks. Locks only keep out others that ask for them.
+   * Tries to lock the file for this OpenFile, without waiting. The operating system releases the lock when the file is
+   * closed or the process ends, however that happens. The lock is advisory, so it blocks only other calls for a lock.
+   *
+   * @returns `busy` if another OpenFile, in this or another process, has the lock. `unsupported` if the platform or the
+   * file system has no such locks.
    */
   tryLock(): 'locked' | 'busy' | 'unsupported';
   /** Idempotent. */
@@ -100,8 +102,8 @@ export interface OpenFile {
 }
 
 /**
- * A sync in the background. After a failure, data that was written before may be lost although it can still be read and
- * although a later sync succeeds: write it again, or stop using the file.
+ * A sync that runs in the background. If it fails, data that was written before may be lost, even if the data can still
+ * be read and a later sync succeeds. So write the data again, or stop using the file.
  */
 export interface FileSync {
   readonly state: 'pending' | 'done' | 'failed';
@@ -109,12 +111,12 @@ export interface FileSync {
 }
 
 /**
- * Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST, …), or FILE_ACCESS for a symbolic
- * link that another user could have placed.
+ * Access to files and directories. Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST,
+ * …), or FILE_ACCESS for a symbolic link that another user could have placed.
  */
 export interface Files {
   kind(path: string): PathKind;
-  /** Bytes. */
+  /** The length of the file in bytes. */
   length(path: string): number;
   /** Modification time, ms since 1970. */
   modifiedMs(path: string): number;
@@ -126,7 +128,7 @@ export interface Files {
   createDirectories(path: string): void;
   /** Names in the directory, sorted. */
   list(path: string): string[];
-  /** Windows refuses a file that a process maps, with EPERM. */
+  /** Deletes a file. On Windows, this fails with EPERM if a process has mapped the file. */
   deleteFile(path: string): void;
   /**
    * As `deleteFile`, without blocking the thread: freeing the pages of a long file takes many milliseconds. It counts
@@ -156,8 +158,8 @@ export interface Files {
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
   /**
-   * Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a fraction of the
-   * cgroup's limit at most.
+   * The total size in bytes of the file system of `path`, or Infinity if it has no limit. For an in-memory file system,
+   * the result is at most a fraction of the cgroup's memory limit.
    */
   totalSpace(path: string): number;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
@@ -232,10 +234,10 @@ export interface NetworkInterface {
   readonly index: number;
   readonly family: 'IPv4' | 'IPv6';
   readonly address: string;
-  /** Number of bits. */
+  /** The length of the network prefix in bits. */
   readonly prefixLength: number;
   readonly isLoopback: boolean;
-  /** True if the platform does not tell. */
+  /** Whether the interface supports multicast. Assumed true if the platform does not tell. */
   readonly supportsMulticast: boolean;
 }
 
@@ -263,8 +265,8 @@ export interface DatagramOptions {
   /** Whether the socket receives long streams. Then several datagrams can be received as one; see `poll`. */
   readonly isBulkReceiver?: boolean;
   /**
-   * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll
-   * itself. A transport with `scan` calls it from there.
+   * Called when a datagram arrives at a socket that had none waiting, to wake the code that polls the socket. The
+   * callback itself must not poll. If the transport has a `scan` function, the call comes from `scan`.
    */
   readonly onReadable?: () => void;
 }
@@ -280,10 +282,10 @@ export type DatagramHandler = (
 ) => void;
 
 /**
- * Called for datagrams that a bulk receiver got as one. They lie behind each other, and all but the last have
- * `segmentLength` bytes.
+ * Called for several datagrams that a bulk receiver got as one message. They lie one after the other in `buffer`, and
+ * all but the last have `segmentLength` bytes.
  *
- * @returns whether it has taken them all. Otherwise the `DatagramHandler` gets them one by one.
+ * @returns whether the handler has taken them all. Otherwise the `DatagramHandler` gets them one by one.
  */
 export type DatagramRunHandler = (
   buffer: Uint8Array,
@@ -328,10 +330,10 @@ export interface DatagramSocket {
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one. Whatever a poll below
-   * its limit leaves behind is announced by `onReadable`.
+   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one message count as one. If a
+   * poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
    *
-   * @param onRun is offered such datagrams first. A socket need not call it.
+   * @param onRun is offered such joined datagrams before `handler`. A socket need not call it.
    * @returns number of bytes received.
    */
   poll(handler: DatagramHandler, context: number, limit: number, onRun?: DatagramRunHandler): number;
@@ -359,10 +361,11 @@ export interface DatagramSocket {
    */
   reconnect(target: SocketAddress): void;
   /**
-   * Selects the interface of a multicast socket again, and joins its group if the socket is no member there. An
-   * interface that was made anew needs both. Absent if interfaces never change.
+   * Selects the interface of a multicast socket again, and joins the group if the socket is not a member on that
+   * interface. Both steps are needed after an interface was deleted and created again. Absent if interfaces never
+   * change.
    *
-   * @returns whether it had to join.
+   * @returns whether the socket had to join.
    * @throws Error with `code` while the interface is missing.
    */
   rejoin?(): boolean;
@@ -433,7 +436,8 @@ export interface ThreadContext {
   post(message: unknown): void;
   onMessage(listener: (message: unknown) => void): void;
   /**
-   * Calls back when the thread ends, also after an error, but not if it is terminated. The work must be done on return.
+   * Calls back when the thread ends, also after an error, but not if the thread is terminated. The callback must finish
+   * its work before it returns.
    */
   onExit(callback: () => void): void;
   /** Stops receiving messages, so that the thread ends once it has no other work. */
@@ -448,16 +452,19 @@ export interface Threads {
   readonly mayBlock: boolean;
   /** Blocks the calling thread. */
   park(durationNs: number): void;
-  /** Only a simulation has this. It decides for one agent when the agent falls behind the others (ADR 210). */
+  /**
+   * Creates a Lag, which decides when one agent falls behind the other agents (ADR 210). Only a simulation has this
+   * function.
+   */
   readonly newLag?: (() => Lag) | undefined;
 }
 
-/** Stands for an operating system that takes the core away from the thread of an agent. */
+/** Simulates an operating system that takes the core away from the thread of an agent. */
 export interface Lag {
   /**
-   * Asked before each stage of an agent that has work.
+   * The schedule of an agent that has work calls this before each stage.
    *
-   * @returns whether the agent must stop there until its next pass.
+   * @returns whether the agent must stop before that stage, until its next pass.
    */
   isStopped(): boolean;
 }
@@ -483,8 +490,8 @@ export interface Host {
   /** Changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
   /**
-   * The bytes of long-lived objects that the calling thread can hold. It is at most half of the memory of its cgroup or
-   * machine.
+   * How many bytes of long-lived objects the heap of the calling thread can hold. This is at most half of the memory of
+   * the cgroup or the machine.
    */
   readonly heapBytes: number;
   /** Whether a process or thread with this id exists. */
@@ -512,7 +519,7 @@ export interface Host {
   watchThread?(): ThreadWatch;
   /** Returns a cryptographically random int32 (a seeded one in simulation). */
   randomInt32(): number;
-  /** Returns memory that was shared under this name by this thread, or by one of those that started it. */
+  /** Returns the memory that this thread, or one of its ancestor threads, has shared under this name. */
   sharedMemory(name: string): SharedArrayBuffer | undefined;
   /** Shares memory with this thread, and with all threads that it starts from now on. */
   offerSharedMemory(name: string, memory: SharedArrayBuffer): void;
@@ -520,7 +527,10 @@ export interface Host {
 
 /** How a thread has spent its time since it began. */
 export interface ThreadTimes {
-  /** The time on a processor, and the time for which it has waited for one. Only Linux tells them. */
+  /**
+   * The time that the thread has run on a processor, and the time that it has waited for a processor. Only Linux
+   * reports these times.
+   */
   readonly scheduler: { readonly runningNs: number; readonly runnableNs: number } | undefined;
   /** The time in syncs that block. */
   readonly syncingNs: number;
@@ -529,8 +539,8 @@ export interface ThreadTimes {
 export interface ThreadWatch {
   times(): ThreadTimes;
   /**
-   * The time in garbage collections during a period that began `agoNs` ago. A collection is known only after the event
-   * loop has turned.
+   * Returns the time spent in garbage collections during a period that began `agoNs` ago and lasted `durationNs`. A
+   * collection is known only after the event loop has turned.
    */
   collectingNs(agoNs: number, durationNs: number): number;
   close(): void;
@@ -540,7 +550,7 @@ export type { Scheduler };
 
 /** A named channel for messages within the process. */
 export interface DiagnosticChannel {
-  /** Check it before creating a message. */
+  /** Whether the channel has subscribers. Check this before creating a message. */
   readonly hasSubscribers: boolean;
   /** Calls the subscribers before it returns, in the order of their subscription. */
   publish(message: unknown): void;
@@ -579,7 +589,10 @@ export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
 /** Wakes sleeping threads, also those of other processes. A wake pipe has a path, and the permissions of a file. */
 export interface WakePipes {
-  /** Interval at which sleepers look for work that was never announced, because its producer was killed. */
+  /**
+   * The interval at which sleepers look for work without being woken. It finds work whose producer was killed before it
+   * could signal.
+   */
   readonly fallbackIntervalMs: number;
   /** @returns false if the file system can't hold a wake pipe at this path. */
   create(path: string): boolean;
@@ -619,7 +632,7 @@ export interface KeyPair {
 
 /** Cryptographic primitives. Keys have 32 bytes. */
 export interface Cryptography {
-  /** Whether `aead` has a faster way than the portable one. */
+  /** Whether `aead` can return a faster implementation than the portable one. */
   readonly hasFastAead: boolean;
   /** Unpredictable, except in simulation. */
   randomBytes(length: number): Uint8Array;
@@ -633,7 +646,7 @@ export interface Cryptography {
   encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array;
   /** @returns undefined if the message is not authentic. */
   decrypt(key: Uint8Array, counter: number, associated: Uint8Array, encrypted: Uint8Array): Uint8Array | undefined;
-  /** Copies the key. Both ways give the same bytes. */
+  /** Creates a cipher with a copy of the key. The portable and the fast implementation produce the same bytes. */
   aead(key: Uint8Array, isPortable: boolean): Aead;
 }
 
@@ -649,6 +662,6 @@ export interface Platform {
   readonly scheduler: Scheduler;
   readonly diagnostics: Diagnostics;
   readonly cryptography: Cryptography;
-  /** Undefined where the operating system has none. Everybody polls then. */
+  /** Undefined if the operating system has no wake pipes. All threads then poll. */
   readonly wakePipes: WakePipes | undefined;
 }

@@ -23,8 +23,8 @@ export function sendEach(
 }
 
 /**
- * Only the first datagram throws its error. Others leave it to the next call, as a system call for several datagrams
- * does.
+ * Sends one datagram of a run, and returns whether the socket took it. Only an error of the first datagram is thrown.
+ * An error of a later datagram is left to the next call, as with a system call for several datagrams.
  */
 function isTaken(
   socket: Pick<DatagramSocket, 'send'>,

@@ -4,7 +4,10 @@ import type { Clock } from './platform.ts';
 export { NS_PER_MS } from '@aeron/base/internal';
 export const NS_PER_SECOND = 1_000_000_000;
 
-/** Monotonic time in ns that runs on while the process is paused. Timeouts use `nanoTime`; timers and ages use this. */
+/**
+ * Returns a monotonic time in ns that keeps running while the process is paused. Use it for timers and ages, and use
+ * `nanoTime` for timeouts.
+ */
 export function elapsedNs(clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>): number {
   return clock.elapsedNs?.() ?? clock.nanoTime();
 }

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sector that the device can't read fails each start, and ends a process that maps it. Noise in its place does
- * neither.
+ * Replaces the unreadable blocks of a file with noise. A sector that the device can't read would make every start fail,
+ * and would crash a process that maps it. Noise is ordinary damage, which the file's reader can repair.
  */
 import { directoryOf, writeReplacement } from './durable-files.ts';
 import type { Files, OpenFile } from './platform.ts';
 
 const BLOCK_LENGTH = 4096;
 const READ_LENGTH = 16 * BLOCK_LENGTH;
-/** A block that can't be read so many times in a row is lost. */
+/** A block counts as lost after this many failed reads in a row. */
 const READ_ATTEMPTS = 3;
-/** Zeros would look like a part that was never written. */
+/** The byte that fills a lost block. It is not zero, because zeros would look like a part that was never written. */
 const NOISE = 0xff;
 
 /**
- * Replaces a file that has unreadable blocks by a copy with noise in their place. Only for files whose readers verify
- * and repair them. The old file stays as `<path>.unreadable`, so that its sectors are not used again. A missing file is
- * fine.
+ * If a file has unreadable blocks, replaces it with a copy that has noise in those blocks. Use it only for files whose
+ * readers verify and repair them. The old file stays as `<path>.unreadable`, so that its bad sectors are not used
+ * again. A missing file is not an error.
  *
  * @returns a text for the operator if the file was replaced.
  * @throws Error of the file system.

@@ -32,7 +32,10 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly name: string;
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
-  /** The help text lists them by task. `findCommand` checks the one that the user has chosen. */
+  /**
+   * The commands of the program. The help text groups them by task. `findCommand` checks the command that the user has
+   * chosen.
+   */
   readonly commands?: Readonly<Record<string, CommandInfo>>;
   readonly settings?: T;
   /**
@@ -45,13 +48,13 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   /** Lines for the end of the help text. */
   readonly examples?: readonly string[];
   /**
-   * Whether `--help` lists the basic properties, and `--help-all` all of them. For programs that are mostly configured
-   * by them.
+   * Whether `--help` lists the basic properties, and `--help-all` lists all properties. Set it for programs that are
+   * mostly configured by properties.
    */
   readonly listsProperties?: boolean;
   /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
   readonly otherSettings?: readonly SettingsTable[];
-  /** Options without a value that are no settings: their flags, and what they do. */
+  /** Options that take no value and are not settings. The keys are their flags, and the values are their help texts. */
   readonly switches?: Readonly<Record<string, string>>;
   /** What `--version` prints; default: name, version and commit. */
   readonly versionText?: string;
@@ -62,8 +65,8 @@ export interface CommandLine<T extends SettingsTable = SettingsTable> {
   /** Whether the user has given this option. */
   has(flag: string): boolean;
   /**
-   * Environment variables and properties, changed by `-D`. Sources for `resolveSettings` and for the options of a
-   * server.
+   * The environment variables and properties, with the `-D` options applied. Pass them as sources to `resolveSettings`,
+   * or in the options of a server.
    */
   readonly sources: ProgramSettings;
   /** Resolves the settings of the program. @throws ConfigurationError with everything that is wrong. */
@@ -81,7 +84,7 @@ export class ProgramExit extends Error {
   }
 }
 
-/** Aeron's Java tools take these for help. */
+/** Other spellings of `--help`, which Aeron's Java tools accept. */
 const HELP_ALIASES: ReadonlySet<string> = new Set(['-?', '-help']);
 
 /** @throws ProgramExit if there is nothing more to do. */
@@ -126,7 +129,7 @@ export function parseCommandLine<T extends SettingsTable>(
 
 interface CreatedCommand {
   readonly command: Command;
-  /** By the keys of their settings. */
+  /** The options, by the keys of their settings. */
   readonly options: ReadonlyMap<string, Option>;
 }
 
@@ -137,7 +140,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
   const command: Command = new Command(name)
     .description(description)
     .configureHelp({
-      // The library would wrap the list of commands anew.
+      // The help is formatted here, because the library would re-wrap the lines of the list of commands.
       formatHelp(self, helper) {
         const chosen = chosenCommand(definition, self.args);
         if (chosen !== undefined) {
@@ -213,7 +216,9 @@ function settingOption(
   return flags.endsWith('<duration>') ? option.argParser(requireUnit) : option;
 }
 
-/** Nobody means 7 ns by `--max-age 7`, and that would delete everything. */
+/**
+ * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which nobody intends, and would delete everything.
+ */
 function requireUnit(text: string): string {
   if (/^\s*\d*[1-9]\d*\s*$/.test(text)) {
     throw new InvalidArgumentError(`Expected ${DURATION_FORMS}.`);
@@ -246,7 +251,10 @@ function trailingHelp(
   return lines.join('\n');
 }
 
-/** A name can have two words. For `--help`, the arguments before the command may be left out. */
+/**
+ * Finds the command that the arguments name. A command's name can have two words. With `--help`, the user may leave out
+ * the arguments that come before the command.
+ */
 function chosenCommand({ arguments: rows = [], commands = {} }: CommandLineDefinition, args: readonly string[]) {
   const index = Math.max(
     0,
@@ -268,7 +276,10 @@ function foreignOptions(row: CommandInfo, { command, options }: CreatedCommand):
   ];
 }
 
-/** An option that a command ignores must not pass: `compact --dry-run` would look as if it changed nothing. */
+/**
+ * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` changes
+ * nothing.
+ */
 function rejectForeignOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
   const { command } = created;
   const chosen = chosenCommand(definition, command.args);
@@ -279,7 +290,10 @@ function rejectForeignOptions(definition: CommandLineDefinition, created: Create
   }
 }
 
-/** Names the argument. The library would only tell how many there are. */
+/**
+ * Rejects extra arguments with an error that names the first of them. The library's own error would only give their
+ * number.
+ */
 function rejectExcessArguments(command: Command): void {
   const { args, registeredArguments } = command;
   const excess = args[registeredArguments.length];

@@ -12,11 +12,11 @@ export interface CommandInfo {
   /** `<name>` is required, `[name]` is optional, and `[name...]` takes any number. */
   readonly usage?: string;
   readonly doc: string;
-  /** The settings that it reads, by their keys. The command line refuses the options of all others. See ADR 258. */
+  /** The keys of the settings that the command reads. The options of all other settings are refused. See ADR 258. */
   readonly options?: readonly string[];
-  /** For a command with many options: its `--help` shows only these, and leaves all else to `--help-all`. */
+  /** The options that the command's `--help` shows, if it has many. `--help-all` shows the rest. */
   readonly basicOptions?: readonly string[];
-  /** Its output is a log, so it refuses `--json`. */
+  /** Whether the command prints only a log. If so, it refuses `--json`. */
   readonly onlyLogs?: boolean;
 }
 

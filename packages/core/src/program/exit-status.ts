@@ -6,5 +6,5 @@ export const EXIT_SUCCESS = 0;
 export const EXIT_FAILURE = 1;
 /** The command line or a setting is wrong. */
 export const EXIT_USAGE = 2;
-/** Plus the number of the signal that has interrupted a command, as shells report it. */
+/** A command that a signal has interrupted exits with this value plus the signal's number, as shells report it. */
 export const EXIT_BY_SIGNAL = 128;

@@ -2,21 +2,21 @@
 /** What `--json` prints, in every program: one object on each line. */
 
 /**
- * Takes a result of a command.
+ * Prints one result of a command.
  *
- * @param text is what a person reads. It can have several lines.
- * @param info is printed instead with `--json`. Without it, the text becomes the field `message`.
+ * @param text the result for a human reader. It can have several lines.
+ * @param info the object that `--json` prints instead of the text. Without it, the text becomes the field `message`.
  */
 export type Print = (text: string, info?: object) => void;
 
-/** Integers are numbers while those are exact, and strings beyond 2^53. */
+/** Converts a value to JSON. A bigint becomes a number if that is exact, and a string beyond 2^53. */
 export function jsonText(info: unknown): string {
   return JSON.stringify(info, (_key, value) =>
     typeof value === 'bigint' ? (Number.isSafeInteger(Number(value)) ? Number(value) : String(value)) : value,
   );
 }
 
-/** Joins a command to its output. An empty text is for a result that only `--json` shows. */
+/** Creates the `Print` function of a command. A result with an empty text and an `info` is shown only with `--json`. */
 export function printer(isJson: boolean, writeLine: (line: string) => void): Print {
   return (text, info) => {
     if (isJson && (info !== undefined || text !== '')) {
@@ -28,8 +28,8 @@ export function printer(isJson: boolean, writeLine: (line: string) => void): Pri
 }
 
 /**
- * Our messages name their figures as `name=value`. A script gets those as fields, so that it need not parse the
- * sentence.
+ * Converts a message to an object for `--json`. Numbers and booleans that the message names as `name=value` become
+ * fields, so that a script need not parse the sentence.
  */
 function infoOf(message: string): object {
   const figures = Array.from(message.matchAll(/\b(\w+)=(-?\d+|true|false)(?=[\s,)]|\.?$|\.\s)/g), ([, name, value]) => [

@@ -11,13 +11,15 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
- * The first signal aborts `stopping`, so that the program ends in order. The second one ends the process at once.
- * Windows has no orderly SIGTERM, so a parent with a channel to this process can send the message 'close' instead.
+ * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the program shuts down cleanly. The second
+ * signal ends the process at once. Windows has no graceful SIGTERM, so a parent process with an IPC channel can send
+ * the message 'close' instead.
  *
  * @param onSignal gets the exit status of a command that this signal has interrupted.
  */
 export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
-  // The listeners are never removed: log-update would end the process by itself if there were no others.
+  // The listeners are never removed, because the library log-update ends the process itself if a signal has no other
+  // listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (stopping.signal.aborted) {
@@ -32,8 +34,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * Aborts `stopping` when the shell is gone through which npx has started this process. npx passes SIGTERM to that shell
- * only, which would leave a server running that nobody knows of.
+ * If npx has started this process through a shell, aborts `stopping` when that shell ends. npx passes SIGTERM only to
+ * the shell, so a server would otherwise keep running unnoticed.
  */
 export function stopWithNpx(stopping: AbortController): void {
   if (process.env['npm_command'] !== 'exec') {
@@ -49,7 +51,7 @@ export function stopWithNpx(stopping: AbortController): void {
   timer.unref();
 }
 
-/** Prints at the pace of the reader, so that a long text does not pile up in memory. */
+/** Prints no faster than standard output is read, so that a long text does not pile up in memory. */
 export async function print(text: ProgramText): Promise<void> {
   for await (const chunk of text) {
     if (!process.stdout.write(chunk)) {
@@ -69,12 +71,12 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
   process.exit(EXIT_FAILURE);
 }
 
-/** The two lines that a program prints about a command line that it can't use: what is wrong, and where to read on. */
+/** The second line of a usage error. The first line says what is wrong, and this line says where to find help. */
 
 export const USAGE_ADVICE = '--help shows what is expected.';
 
 /**
- * Replaces the full help text, in which the line that matters would be lost.
+ * Formats a usage error as two lines. They replace the full help text, in which the user would overlook the error.
  *
  * @param problem message of the command-line library: `error: unknown option '--wtach'`, with a suggestion on the next
  * line.

@@ -24,8 +24,8 @@ export interface ProgramSettings {
 }
 
 /**
- * Sets a property and its environment variable, which would take precedence otherwise. An empty value unsets both. The
- * name may also be that of the environment variable.
+ * Sets a property. It also sets the matching environment variable, which would otherwise take precedence over the
+ * property. An empty value unsets both. `name` can be the name of either.
  */
 export function setProperty(settings: ProgramSettings, name: string, value: string): void {
   settings.environment[environmentNameOf(name)] = value === '' ? undefined : value;
@@ -71,7 +71,10 @@ async function readFileOrPreset(path: string, presets: URL | undefined): Promise
   }
 }
 
-/** The error code of the operating system if there is one. For a failed connection it is that of the cause. */
+/**
+ * Returns the operating system's error code, or else a message. For a failed connection, the code is in the error's
+ * `cause`.
+ */
 function reasonOf(error: unknown): string {
   const { code, cause, message } = error as {
     code?: unknown;

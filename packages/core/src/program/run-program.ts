@@ -29,12 +29,14 @@ export interface ProgramCall<T extends SettingsTable = SettingsTable> extends Co
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
   /**
-   * If present, the arguments are properties files, or presets in this folder. If the program has `arguments` of its
-   * own, only those that end with `.properties` are, and `run` does not get them.
+   * The folder of the preset properties files. If it is given, each argument names a properties file or a preset. If
+   * the program has `arguments` of its own, this applies only to arguments that end with `.properties`, and `run` does
+   * not get those.
    */
   readonly presets?: URL;
   /**
-   * True for a server. It continues if nobody reads its output, and a signal is its usual end, so that is a success.
+   * True for a server. A server keeps running if nobody reads its output. It normally ends by a signal, so that counts
+   * as success.
    */
   readonly isServer?: boolean;
   /**
@@ -71,7 +73,8 @@ export async function runProgram<T extends SettingsTable>(
   };
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   if (!isServer) {
-    // The log of a server keeps the stack of a crash, because nobody can run that again with --stack-trace.
+    // A server gets no such handler, so that its log keeps the stack of a crash. Nobody could repeat that crash with
+    // --stack-trace.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
   let interruptedStatus: number | undefined;
@@ -97,7 +100,7 @@ export async function runProgram<T extends SettingsTable>(
       status = EXIT_FAILURE;
     }
   }
-  // A command that has done its work in spite of the signal says so, because a script must not repeat it.
+  // A command that has finished its work despite a signal exits with success, so that a script does not repeat it.
   process.exitCode = status === EXIT_SUCCESS ? status : (interruptedStatus ?? status ?? EXIT_SUCCESS);
 }
 
@@ -105,12 +108,13 @@ function isUsageError(error: Error): boolean {
   return isAeronError(error, 'CONFIGURATION') || isAeronError(error, 'INVALID_ARGUMENT');
 }
 
-/** What is wrong, and then what to do. */
+/** Returns the lines to print for an error: first what is wrong, and then what to do. */
 function errorLines(error: Error, advice: readonly string[] | undefined, wantsStack: boolean): readonly string[] {
   if (isAeronError(error)) {
     return [`${error.code}: ${error.message}`, ...(advice ?? (isUsageError(error) ? [USAGE_ADVICE] : []))];
   }
-  // An error of the operating system is known by its message, because it loses its fields on the way from a thread.
+  // An error of the operating system is recognised by its message, because it loses its other fields when it comes from
+  // another thread.
   if (advice !== undefined || /^(\w+ )?E[A-Z]{3,}\b/.test(error.message)) {
     return [error.message, ...(advice ?? (/'.+'$/.test(error.message) ? ['Check the path and its permissions.'] : []))];
   }

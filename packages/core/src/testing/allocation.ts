@@ -14,12 +14,13 @@ const NOTHING = 0.5;
 const PREDICTABLE = '--predictable';
 
 /**
- * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted
- * boxes numbers. Only an operation that really allocates costs all the calls.
+ * Measures the allocation of `operation`. It is called until it has been compiled and allocates nothing, but at most
+ * `calls` times after a warm-up. The repetition is needed because interpreted code boxes numbers. Only an operation
+ * that really allocates uses up all the calls.
  *
  * @param enough bytes per call that count as nothing.
- * @returns bytes per call: the median of the last batches, so a garbage collection or a recompilation in one of them
- * does not count.
+ * @returns bytes per call. This is the median of the last batches, so a garbage collection or a recompilation in one
+ * batch does not count.
  * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.
  */
 export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NOTHING): number {

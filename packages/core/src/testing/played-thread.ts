@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Threads whose messages, errors and ends are played by the test. */
+/** Fake threads. The test triggers their messages, errors and exits. */
 import type { ThreadHandle, Threads } from '../platform/platform.ts';
 import type { FromThread } from '../threads/thread-messages.ts';
 
@@ -47,7 +47,7 @@ export class PlayedThread implements ThreadHandle {
   }
 }
 
-/** A threads API that starts played threads. */
+/** A threads API whose `spawn` returns a PlayedThread instead of starting a real thread. */
 export class PlayedThreads implements Threads {
   readonly mayBlock = true;
   readonly spawned: PlayedThread[] = [];

@@ -6,10 +6,11 @@ import { threadPlatform } from '../threads/run-agent.ts';
 const POLLING_SEED_INTERVAL = 4;
 
 /**
- * For agents that a simulation invokes. Their passes visit only the jobs that were woken, as under the idle strategy
- * `wake`. The sweep is off, so work that nothing announces is never done, and the test fails.
+ * Returns a platform for agents that a simulation invokes. On it, a pass visits only the jobs that were woken, as under
+ * the idle strategy `wake`. The sweep is off, so work with a missing wake-up is never done, and the test fails.
  *
- * @param seed of a random run. With every fourth seed the agents poll instead, as under the other idle strategies.
+ * @param seed the seed of a random run. With every fourth seed the agents poll instead, as under the other idle
+ * strategies.
  */
 export function wokenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
   if (seed % POLLING_SEED_INTERVAL === 0) {

@@ -29,7 +29,7 @@ export class AgentThreads {
     this.#threads = plans.map((plan) => {
       const onFailure = (failure: Error): void => {
         if (thread.isClosing) {
-          return; // `close` rejects with it
+          return; // `close` rejects with this failure
         }
         // An agent that has ended itself has passed its error to the handler already.
         if (!isAeronError(failure, 'TERMINATED')) {

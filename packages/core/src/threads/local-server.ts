@@ -7,7 +7,7 @@ import type { RunningServer, Server } from './server.ts';
 /**
  * Starts the server's agent in the calling thread.
  *
- * @param platform the one that the server was assembled with.
+ * @param platform the platform that the server was assembled with.
  * @throws Error if the agent failed to start; the server is closed then.
  */
 export async function runServer(server: Server, platform: ThreadPlatform, use: ThreadUse): Promise<LocalServer> {
@@ -36,7 +36,7 @@ export class LocalServer implements RunningServer {
   #isClosing = false;
   #isReleased = false;
 
-  /** @param termination the error by which the agent has ended itself, if any. */
+  /** @param termination returns the error with which the agent has ended itself, if any. */
   constructor(server: Server, agent: RunningAgent, termination: () => Error | undefined) {
     this.#server = server;
     this.#agent = agent;
@@ -63,8 +63,8 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Closes the agent of this thread before it returns, for a thread that is about to end. If the server has further
-   * threads, their owner closes them and then releases the files; see `startServerThread`.
+   * Closes the agent of this thread synchronously, because the thread is about to end. If the server has further
+   * threads, the thread that spawned them closes them and then releases the files; see `startServerThread`.
    */
   closeNow(): void {
     this.#isClosing = true;
@@ -90,9 +90,9 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Closes the other agents first, because they use what the agent of this thread owns.
+   * Closes the agents of the other threads first, because they use resources that the agent of this thread owns.
    *
-   * @throws Error the first one.
+   * @throws Error `failure` if it is given, and otherwise the first error from closing.
    */
   async #closeInOrder(failure: Error | undefined): Promise<void> {
     let problem = failure;
@@ -107,7 +107,10 @@ export class LocalServer implements RunningServer {
     }
   }
 
-  /** Once: a thread can end right after its server has closed. */
+  /**
+   * Releases the server's files, at most once. It can be called twice if the thread ends right after its server has
+   * closed.
+   */
   #release(): void {
     if (!this.#isReleased) {
       this.#isReleased = true;

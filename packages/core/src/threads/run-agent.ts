@@ -13,14 +13,18 @@ import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
  * How an agent shares its thread. A `guest` never blocks the event loop. An `owner` blocks it for up to 20 ms at a
- * time, which idles with finer times and less CPU; use it in worker threads, and in processes that do nothing else.
+ * time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that do
+ * nothing else.
  */
 export type ThreadUse = 'guest' | 'owner';
 
 export interface RunAgentOptions {
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
+  /**
+   * Whether the agent's large work counts are numbers of bytes. If so, the idle strategy `wake` can detect a heavy
+   * load, and polls during it. Default false.
+   */
   readonly countsBytes?: boolean | undefined;
   readonly errorHandler: ErrorHandler;
 }
@@ -39,8 +43,8 @@ export interface RunningAgent {
 }
 
 /**
- * The platform for all agents of one thread. It tells the runner when the event loop must turn, and wakes it for
- * datagrams.
+ * The platform for all agents of one thread. It tells the runner when the agents need the event loop, and wakes the
+ * runner when a datagram arrives.
  */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUse;
@@ -55,7 +59,10 @@ export function threadPlatform(platform: Platform): ThreadPlatform {
   return { ...platform, ...eventLoop.platform, eventLoop, watches };
 }
 
-/** What wakes the thread of the agents that use this platform. Undefined if the application invokes them. */
+/**
+ * Returns the WatchSet of the thread whose agents use this platform. Undefined if the application invokes the agents
+ * itself.
+ */
 export function threadWatches(platform: Platform): WatchSet | undefined {
   return (platform as Partial<ThreadPlatform>).watches;
 }
@@ -63,7 +70,7 @@ export function threadWatches(platform: Platform): WatchSet | undefined {
 /**
  * Starts the agent and returns after its `onStart`.
  *
- * @param platform the one that the agent uses.
+ * @param platform the platform that the agent uses.
  * @throws Error if `onStart` failed; the agent is closed then.
  */
 export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): RunningAgent {
@@ -98,7 +105,8 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
   const needsEventLoop = (): boolean =>
     use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
-  // A guest that spins would hold up the application, which may be what it waits for.
+  // A guest does not spin. Spinning would delay the application in the same thread, and the guest may be waiting for
+  // that application.
   const maySpin = use === 'owner';
   const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken
@@ -118,8 +126,8 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
 }
 
 // Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name look-ups
-// and files that are synced in the background. While there is nothing of that kind, the thread may block instead of
-// returning to the event loop, which idles at half the cost and with finer times than timers have.
+// and background syncs of files. While they wait for none of these, the thread may block instead of returning to the
+// event loop. Blocking costs half as much, and allows shorter idle times than timers do.
 
 type AgentPlatform = Pick<Platform, 'datagrams' | 'names' | 'files'>;
 
@@ -185,7 +193,9 @@ export class EventLoopUse {
     return this.#hasSockets() ? this.#platform.datagrams.wait : undefined;
   }
 
-  /** Afterwards the list is empty, or has an open socket. */
+  /**
+   * Whether any socket is still open. If the first socket in the list has closed, all closed sockets are removed first.
+   */
   #hasSockets(): boolean {
     const state = this.#sockets[0]?.state;
     if (state === 'closed' || state === 'failed') {

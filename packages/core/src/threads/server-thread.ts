@@ -21,9 +21,9 @@ export interface ServerThread<Data, Message> {
   readonly onError: ErrorHandler;
   /** Sends a message to the owner. */
   post(message: Message): void;
-  /** Resolves when `onCall` of the owner has ended. One call at a time. */
+  /** Calls the owner's `onCall` handler, and resolves when that has finished. Make only one call at a time. */
   callOwner(): Promise<void>;
-  /** The platform for the server. It asks the owner to start further threads. */
+  /** Wraps this thread's platform for the server. The returned platform asks the owner to start any further threads. */
   platform(own: Platform): Platform;
 }
 
@@ -88,7 +88,8 @@ export async function serveServerThread<Data, Message>(
     });
     server = started.server;
     prepareClose = started.prepareClose;
-    // After a crash of the thread, its sockets and files would stay open in the process, and its clients would wait.
+    // Closes the server if the thread crashes. Otherwise its sockets and files would stay open in the process, and its
+    // clients would keep waiting.
     context.onExit(() => started.server.closeNow());
     post({ kind: 'ready', info: started.info });
     if (isCloseWanted) {

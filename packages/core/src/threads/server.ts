@@ -17,7 +17,10 @@ export interface Server {
   /** What runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
+  /**
+   * Whether the agent's large work counts are numbers of bytes. If so, the idle strategy `wake` can detect a heavy
+   * load, and polls during it. Default false.
+   */
   readonly countsBytes?: boolean | undefined;
   /** Running threads with the other agents. They are closed before `agent`. */
   readonly threads?: AgentThreads | undefined;
@@ -35,9 +38,9 @@ export interface RunningServer {
   /** Closes the server. @returns `closed`. Idempotent. */
   close(): Promise<void>;
   /**
-   * Closes the server because of an error outside of it, which goes to its error handler.
+   * Closes the server because of an external error. The error is passed to the server's error handler.
    *
-   * @returns `closed`, which rejects with it.
+   * @returns `closed`, which rejects with that error.
    */
   fail(error: Error): Promise<void>;
   /** Sets whether the running server keeps the process alive; default true. */

@@ -11,7 +11,7 @@
  */
 import type { ErrorData } from '../base/error-data.ts';
 
-/** From the thread that runs agents. It ends after `failed` and `closed`. */
+/** A message from the worker thread to its owner. The thread ends after it has sent `failed` or `closed`. */
 export type FromThread =
   | { readonly kind: 'ready'; readonly info?: unknown }
   /** The agents could not be started. */
@@ -20,13 +20,13 @@ export type FromThread =
   | { readonly kind: 'error'; readonly error: ErrorData }
   /** Anything else that a thread tells its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
-  /** The server waits for `done`. */
+  /** Asks the owner to run its `onCall` handler. The server waits for the answer `done`. */
   | { readonly kind: 'call' }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'thread-request'; readonly request: ThreadRequest }
   | { readonly kind: 'closed'; readonly error?: ErrorData };
 
-/** To the thread that runs agents. */
+/** A message from the owner to the worker thread. */
 export type ToThread =
   | { readonly kind: 'close' }
   /** Before `close`: the server passes its work on to others, and goes on running. It answers `prepared`. */
@@ -39,10 +39,13 @@ export type ToThread =
 export const CLOSE: ToThread = { kind: 'close' };
 
 export type ThreadRole = 'agent' | 'server';
-/** A thread that has not ended this long after `close` is terminated. A server first closes its other threads. */
+/**
+ * A thread that has not ended this long after `close` is terminated. A server gets more time, because it first closes
+ * its other threads.
+ */
 export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };
 
-/** From the server's thread. `id` identifies the requested thread. */
+/** A request from the server's thread to its owner, about a further thread. `id` identifies that further thread. */
 export type ThreadRequest =
   | {
       readonly step: 'spawn';
@@ -54,7 +57,7 @@ export type ThreadRequest =
   | { readonly step: 'post'; readonly id: number; readonly message: unknown }
   | { readonly step: 'terminate'; readonly id: number };
 
-/** To the server's thread. */
+/** An event of a further thread, which the owner forwards to the server's thread. */
 export type ThreadEvent =
   | { readonly step: 'message'; readonly id: number; readonly message: unknown }
   | { readonly step: 'error'; readonly id: number; readonly error: ErrorData }

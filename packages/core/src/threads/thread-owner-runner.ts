@@ -14,16 +14,20 @@ import type { Datagrams, Platform, WaitResult } from '../platform/platform.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 
 /**
- * The event loop gets a turn this often, if the agent does not wait for it. A duty cycle and a park may come on top.
+ * The interval at which the event loop gets a turn, if the agent is not waiting for the event loop. One duty cycle and
+ * one park may extend the interval.
  */
 const SLICE_NS = 20_000_000;
-/** The same if the agent waits for the event loop. */
+/** The interval at which the event loop gets a turn while the agent is waiting for the event loop. */
 const EVENT_LOOP_SLICE_NS = 200_000;
 /** The shortest timer of an event loop. The thread is parked for shorter idle times. */
 const TIMER_RESOLUTION_NS = 1_000_000;
-/** Linux sleeps up to this much longer than asked. Shorter idle times become a turn of the event loop. */
+/**
+ * How much longer than requested Linux may sleep. For a shorter idle time, the runner gives the event loop a turn
+ * instead of parking.
+ */
 const TIMER_SLACK_NS = 50_000;
-/** Long parks follow each other without a duty cycle for at most this time. */
+/** The longest time for which the runner repeats long parks without a duty cycle in between. */
 const REST_NS = 100_000_000;
 
 type AgentPlatform = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
@@ -33,10 +37,11 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
   /** Whether the agent waits for something on the event loop; default never. */
   readonly needsEventLoop?: () => boolean;
   /**
-   * Returns a call that parks until a datagram arrives; undefined while there is none. Default: the platform's `park`.
+   * Returns a function that parks until a datagram arrives, or undefined while no such function is available. By
+   * default, the runner uses the platform's `park`.
    */
   readonly wait?: () => ((durationNs: number) => void) | undefined;
-  /** Its signals end a park, and so do the events of the event loop. */
+  /** A signal to this sleeper ends a park early, and so does an event of the event loop. */
   readonly sleeper?: Sleeper | undefined;
 }
 
@@ -61,7 +66,8 @@ export class ThreadOwnerRunner {
   #isParked = false;
   #isParkLong = false;
   /**
-   * Whether nothing has ended the last park before its time. Then a turn of the event loop would only find its timers.
+   * Whether the last long park ran to its timeout. If so, the event loop has no events and only timers to run, so it
+   * can get its turn less often.
    */
   #isAtRest = false;
 
@@ -156,7 +162,7 @@ export class ThreadOwnerRunner {
   #runParking(): number {
     const { clock, files } = this.#platform;
     const startNs = clock.nanoTime();
-    const wait = this.#wait(); // once per slice: a socket opened during the slice is waited for from the next one on
+    const wait = this.#wait(); // Fetched once per slice, so the wait covers a new socket only from the next slice on.
     let busySinceNs = startNs;
     for (;;) {
       const answer = this.#idleStrategy.idle(this.#invoker.invoke());
@@ -165,7 +171,8 @@ export class ThreadOwnerRunner {
       }
       const nowNs = clock.nanoTime();
       if (answer > 0 && this.#sleeper !== undefined) {
-        // The event loop turns before a sleep. After it, that would delay the work.
+        // The event loop gets its turn before a sleep, because a turn after the sleep would delay the work that has
+        // woken the thread.
         if (nowNs - startNs >= (this.#isAtRest ? REST_NS : SLICE_NS) || !this.#sleep(answer, wait)) {
           return IDLE_YIELD;
         }
@@ -175,7 +182,7 @@ export class ThreadOwnerRunner {
       if (answer !== IDLE_CONTINUE) {
         this.#park(answer, wait);
       }
-      // The end of a sync arrives on the event loop.
+      // While a sync is pending, the slice is short, because the sync's result arrives on the event loop.
       const busyNs = nowNs + Math.max(answer, 0) - busySinceNs;
       if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
         return IDLE_YIELD;
@@ -200,7 +207,8 @@ export class ThreadOwnerRunner {
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.fallAsleep()) {
-      // A pass with cold caches costs much more than asking the schedule.
+      // After a timeout, the thread asks the schedule whether it may go on sleeping. That costs much less than a pass
+      // with cold caches.
       for (let parkNs = durationNs, leftNs = REST_NS; parkNs > 0; ) {
         result = waitForAll(sleeper.wakePipe, parkNs);
         leftNs -= parkNs;

@@ -44,7 +44,10 @@ export class RelayedThreads implements Threads {
   }
 }
 
-/** Events arrive in later turns of the event loop, so the caller of `spawn` has time to add its listeners. */
+/**
+ * A handle for a thread that the owner has started for the server. Its events arrive in later turns of the event loop,
+ * so the caller of `spawn` has time to add listeners.
+ */
 class RelayedThread implements ThreadHandle {
   readonly name: string;
   readonly id: number;

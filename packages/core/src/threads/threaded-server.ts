@@ -12,9 +12,9 @@ import type { Platform, ThreadHandle } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';
 
-/** One thread. */
+/** Describes a thread to start. */
 export interface ThreadPlan {
-  /** Shown by tools of the operating system. */
+  /** The name of the thread, which the tools of the operating system show. */
   readonly name: string;
   /** File URL of the module that calls `serveServerThread` or `serveAgentThread`. */
   readonly module: string;
@@ -27,7 +27,7 @@ export interface ThreadHandlers {
   readonly onError: ErrorHandler;
   /** Takes what the server sends with `post`. */
   readonly onMessage?: (message: unknown) => void;
-  /** Does what the server waits for in `callOwner`. It must not reject. */
+  /** Runs when the server calls `callOwner`, which waits for the result. It must not reject. */
   readonly onCall?: () => Promise<void>;
   /**
    * Called if a server fails after its start.
@@ -52,9 +52,9 @@ export function startServerThread(
   return new ThreadedServer(platform, 'server', plan, handlers).started;
 }
 
-/** It has the calls of a `RunningServer`. */
+/** A handle for a server in a worker thread. It has the same methods as a `RunningServer`. */
 export class ThreadedServer {
-  /** The `info` of `serveServerThread`. */
+  /** The `info` that the thread's start function has returned to `serveServerThread`. */
   info: unknown;
   readonly closed: Promise<void>;
   /** Resolves when the thread is ready. Rejects if it has failed to start. */

@@ -20,21 +20,24 @@ import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
-/** Timers of the event loop do not end a park. */
+/** The longest park. Parks need a limit, because timers of the event loop do not end them. */
 const LONGEST_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
-/** The parks of `backoff` up to this one take less than a millisecond together. */
+/**
+ * Under a heavy load, the thread follows `backoff` until its parks exceed this duration. The parks up to that point
+ * take less than a millisecond together.
+ */
 const MAX_HEAVY_PARK_NS = 200_000;
 
 export interface WakeIdleOptions {
   readonly agent: Agent;
   readonly watches: WatchSet;
-  /** Applies while the thread must poll. */
+  /** The strategy to use while the thread must poll. */
   readonly backoff: IdleStrategy;
   /** Whether the thread has sockets that would not end a park. */
   readonly hasUnwatchedSockets: () => boolean;
   readonly maySpin: boolean;
-  /** Whether large work counts are bytes, which tell a heavy load. */
+  /** Whether large work counts are numbers of bytes, from which a heavy load can be detected. */
   readonly countsBytes: boolean;
 }
 
@@ -62,7 +65,8 @@ export class WakeIdleStrategy implements IdleStrategy {
         this.#load.onBytes(workCount);
         watches.isArming = !this.#load.isHeavy;
       }
-      // A spin begins without giving the core away: the work may have caused more, such as a datagram to this host.
+      // The first poll of a spin comes without a yield, because the work just done may have caused more work, such as a
+      // datagram to this host.
       if (schedule === undefined || (maySpin && !this.#spin.isSkipping)) {
         return IDLE_CONTINUE;
       }
@@ -99,7 +103,8 @@ export class WakeIdleStrategy implements IdleStrategy {
     }
     if (restNs !== REST_POLLING) {
       const longParkNs = Math.min(restNs, LONGEST_PARK_NS);
-      // A guest has only the timers of the event loop, and one that fires early would be in vain.
+      // A guest can only park with a timer of the event loop. The time is rounded up to whole ms, because a timer that
+      // fires before the deadline would find no work.
       return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
     }
     const parkNs = this.#parkNs;

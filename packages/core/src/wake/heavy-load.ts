@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells whether a thread moves so many bytes that it should poll instead of being woken (ADR 164). Where cores are
- * scarce, a woken thread takes the core from its producer, which then gets only a few messages done between two
+ * Detects that a thread moves so many bytes that it should poll instead of being woken (ADR 164). If cores are scarce,
+ * a woken thread takes the core away from its producer. The producer then sends only a few messages between two
  * wake-ups.
  */
 import type { Clock } from '../platform/platform.ts';
 
-/** A load is heavy from about 8 MB a second on. */
+/** The load is heavy if SAMPLE_LENGTH bytes move within SAMPLE_NS, which is about 8 MB a second. */
 const SAMPLE_LENGTH = 32 * 1024;
 const SAMPLE_NS = 4_000_000;
 
 export class HeavyLoad {
-  /** The owner clears it when the work has stayed away. */
+  /** Whether the load is heavy. The code that uses this object resets the flag when no work has come for a while. */
   isHeavy = false;
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #length = 0;

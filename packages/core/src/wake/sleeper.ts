@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The owner of one wake pipe: the thread of an agent, or the schedule of a client. It passes signals on to its watches.
+ * A sleeper owns one wake pipe, for the thread of an agent or for the schedule of a client. It passes the signals of
+ * wait queues on to its watches.
  */
 import type { WakePipe } from '../platform/platform.ts';
 import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
@@ -15,16 +16,19 @@ interface Listener {
 const NO_STATE = new Int32Array(1);
 
 export class Sleeper {
-  /** Where its state is, so that a pass can look for signals without a call. */
+  /**
+   * The sleeper's state is `words[stateIndex]`. Both fields are public, so that a pass can check for signals without a
+   * call.
+   */
   words: Int32Array = NO_STATE;
   stateIndex = 0;
-  /** By the key of their wait queue. */
+  /** The watches, by the key of their wait queue. */
   readonly #listeners = new Map<number, Listener[]>();
   #claimedSlot: ClaimedSlot | undefined;
   #mayClaim = true;
   #isListening = false;
 
-  /** Undefined before the first `slotIn`, and if none was free. */
+  /** The claimed wake pipe. Undefined before the first call of `slotIn`, and if no wake pipe was free. */
   get wakePipe(): WakePipe | undefined {
     return this.#claimedSlot?.wakePipe;
   }
@@ -77,7 +81,10 @@ export class Sleeper {
     );
   }
 
-  /** Stretches the interval of the sweep for many wait queues, so that it takes a fixed fraction of the time. */
+  /**
+   * The factor by which the interval of the sweep is stretched. It grows with the number of wait queues, so that sweeps
+   * take a fixed fraction of the time.
+   */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
@@ -89,7 +96,7 @@ export class Sleeper {
     }
   }
 
-  /** Idempotent. */
+  /** Releases the wake pipe. Idempotent. */
   close(): void {
     this.#mayClaim = false;
     this.#claimedSlot?.wakePipe.close();

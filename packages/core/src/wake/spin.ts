@@ -1,22 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether to go on polling when the work has run out. A spin pays if work comes sooner than a wake-up would.
- * After each spin in vain, twice as many are left out. The core is offered to other threads before each poll.
+ * Decides whether a thread keeps polling when its work has run out. Such a spin pays off if new work arrives sooner
+ * than a wake-up would. After each spin that finds no work, the next spins are skipped, twice as many as the last time.
+ * The thread yields its core before each poll.
  */
 import type { Clock, WakePipes } from '../platform/platform.ts';
 
 /**
- * Time for polls. What other threads do during a yield is left out, because that is often the awaited work (ADR 164).
+ * How long a spin polls. The time that other threads use during a yield does not count, because they are often
+ * producing the awaited work (ADR 164).
  */
 const SPIN_NS = 50_000;
-/** The same with the yields. */
+/** The longest duration of a spin, including its yields. */
 const MAX_SPIN_NS = 300_000;
 const MAX_SKIP_COUNT = 63;
-/** A thread that never sleeps has got the core, and has kept it. A sleeper would have got it back at once. */
+/**
+ * A yield longer than this means that the core was lost to a thread that never sleeps. If this thread had slept
+ * instead, a wake-up would have given it the core back at once.
+ */
 const LOST_CORE_NS = 1_500_000;
-/** Spinning then pauses for so long that such losses take 2 % of the time. */
+/**
+ * After losing the core, the thread stops spinning for this multiple of the lost time. Such losses then take 2 % of the
+ * time.
+ */
 const LOST_CORE_PAUSE_FACTOR = 50;
-/** A pause is left out until the pauses add up to this. So a compiler or a collector that runs once causes none. */
+/**
+ * Spinning only stops once the pauses that are due add up to more than this. So a single run of the compiler or the
+ * garbage collector causes no pause.
+ */
 const FORGIVEN_PAUSE_NS = 400_000_000;
 const MAX_PAUSE_NS = 10_000_000_000;
 
@@ -26,7 +37,7 @@ export class Spin {
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
-  /** When the losses of the core are paid off. */
+  /** The time at which all pauses for losses of the core would be over. */
   #paidOffNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;

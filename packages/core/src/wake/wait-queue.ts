@@ -15,12 +15,12 @@
 import { fullFence } from '../buffer/memory-order.ts';
 import type { WakePipe } from '../platform/platform.ts';
 
-/** A claimed wake pipe. */
+/** A wake pipe that a sleeper has claimed, with its slot in the wake file. */
 export interface ClaimedSlot {
   readonly file: WaitQueueFile;
   readonly slot: number;
   readonly wakePipe: WakePipe;
-  /** The memory with the state of the sleeper, and its index there. */
+  /** The shared memory that holds the state of the sleeper, at `words[stateIndex]`. */
   readonly words: Int32Array;
   readonly stateIndex: number;
 }
@@ -45,30 +45,39 @@ export interface WaitQueueFile {
 export const WAIT_QUEUE_LENGTH = 64;
 /** Number of threads that can sleep on the wait queues of one driver. Further ones poll. */
 export const SLEEPER_COUNT = 128;
-/** A sleeper learns the keys of the signalled wait queues. Wait queues with the same key cause a needless poll. */
+/**
+ * The number of distinct keys. A key tells a sleeper which wait queue was signalled. If two wait queues have the same
+ * key, the only harm is a needless poll.
+ */
 export const KEY_COUNT = 2048;
 
-/** Word indexes: flags and epoch, the token of a producer that signals, and one bit for each sleeper. */
+/**
+ * The indexes of a wait queue's words. STATE holds the flags and the epoch. TOKEN holds the wait queue's token while
+ * its producers signal. From SLEEPERS on, there is one bit for each sleeper.
+ */
 const STATE = 0;
 const TOKEN = 1;
 const SLEEPERS = 2;
 
 const ARMED = 2;
-/** ARMED, and the lowest bit, which asks for a fence. `signal` does nothing while both are clear in the first word. */
+/**
+ * The two flags in the STATE word: ARMED, and the lowest bit, which asks producers for a fence. `signal` does nothing
+ * while both are clear.
+ */
 export const WAIT_QUEUE_FLAGS = 3;
 const EPOCH_STEP = 4;
 const SIGNALS_UNTIL_UNFENCED = 256;
 const NO_WORDS = new Int32Array(WAIT_QUEUE_LENGTH >> 2);
 
 export class WaitQueue {
-  /** Undefined if nobody can be woken. */
+  /** The wake file through which sleepers are woken. Undefined if nobody can be woken. */
   readonly file: WaitQueueFile | undefined;
   readonly key: number = 0;
   readonly #words: Int32Array = NO_WORDS;
   readonly #token: number = 0;
   #unheardCount = 0;
 
-  /** @param token tells apart the wait queues that use the same memory. Not 0. */
+  /** @param token a nonzero number that distinguishes the wait queues that use the same memory. */
   constructor(file: WaitQueueFile | undefined, words: Int32Array, key: number, token = 1) {
     this.file = file;
     this.key = key & (KEY_COUNT - 1);
@@ -88,7 +97,10 @@ export class WaitQueue {
     }
   }
 
-  /** Wakes those who wait. Call it after the work is in shared memory. It costs one load while nobody sleeps. */
+  /**
+   * Wakes the sleepers that have armed this wait queue. Call it after the work is in shared memory. It costs one load
+   * while nobody sleeps.
+   */
   signal(): void {
     if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.#signalFenced();
@@ -108,7 +120,8 @@ export class WaitQueue {
     Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
     const epoch = Atomics.or(words, STATE, WAIT_QUEUE_FLAGS) >>> 2;
     fullFence();
-    return words[TOKEN] === this.#token ? epoch : -1; // such a producer may have joined meanwhile
+    // Checks the token again, because a producer that does not signal may have joined meanwhile.
+    return words[TOKEN] === this.#token ? epoch : -1;
   }
 
   #signalFenced(): void {
@@ -132,5 +145,8 @@ export class WaitQueue {
   }
 }
 
-/** Stands for every wait queue of a driver that wakes nobody. It is never announced. */
+/**
+ * The placeholder for every wait queue of a driver that sends no wake-ups. It is never announced, so its consumers
+ * poll.
+ */
 export const NO_WAIT_QUEUE: WaitQueue = new WaitQueue(undefined, NO_WORDS, 0);

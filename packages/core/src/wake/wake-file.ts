@@ -25,16 +25,19 @@ import {
 
 export const WAKE_DIRECTORY = 'wake';
 
-/** `events`: for all clients. The others: for an agent of the driver. */
+/** The named wait queues. All clients wait on `events`. Each other wait queue belongs to one agent of the driver. */
 const WAIT_QUEUE_NAMES = ['events', 'conductor', 'sender', 'receiver', 'native'] as const;
 export type WaitQueueName = (typeof WAIT_QUEUE_NAMES)[number];
 
-/** Also covers the wait queues in logs. A client that finds another version polls. */
+/**
+ * The version of the wake file's layout, which also covers the wait queues in logs. A client that finds another version
+ * polls.
+ */
 const WAKE_FILE_VERSION = 1;
 const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
-/** All in words. */
+/** The following lengths and offsets are in 32-bit words. */
 const LINE = WAIT_QUEUE_LENGTH >> 2;
 const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * LINE;
 const SLEEPERS = CLIENTS + CLIENT_COUNT;
@@ -77,7 +80,11 @@ export class WakeFile implements WaitQueueFile {
     return file;
   }
 
-  /** @returns undefined if the driver wakes nobody, or if this process can't take part. */
+  /**
+   * Opens the wake file of a driver.
+   *
+   * @returns undefined if the driver sends no wake-ups, or if this process can't use them.
+   */
   static open(platform: WakeFilePlatform, aeronDirectory: string): WakeFile | undefined {
     const directory = `${platform.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     const probe = platform.wakePipes?.open(`${directory}/0`);
@@ -95,11 +102,14 @@ export class WakeFile implements WaitQueueFile {
 
   waitQueueAt(index: number, token?: number): WaitQueue {
     const start = (1 + index) * LINE;
-    // The keys count down, because those of logs count up.
+    // These keys count down from the top, to avoid the keys of the wait queues in logs, which count up.
     return new WaitQueue(this, this.#words.subarray(start, start + LINE), ~index, token);
   }
 
-  /** Tells the driver that this client signals. Call it before each command, since clients can share an entry. */
+  /**
+   * Tells the driver that this client signals. Call it before each command, because another client that shares the same
+   * entry may have overwritten it.
+   */
   declareClient(clientId: number): void {
     this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] = ~clientId;
   }
@@ -108,7 +118,11 @@ export class WakeFile implements WaitQueueFile {
     return this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] === ~clientId;
   }
 
-  /** Claims a free wake pipe. Its user must close both wake pipe and file. @returns undefined if all are in use. */
+  /**
+   * Claims a free wake pipe. The caller must later close both the wake pipe and this file.
+   *
+   * @returns undefined if all wake pipes are in use.
+   */
   claim(): ClaimedSlot | undefined {
     for (let slot = 0; slot < SLEEPER_COUNT && this.#userCount > 0; slot++) {
       const wakePipe = this.#platform.wakePipes?.claim(`${this.directory}/${slot}`);
@@ -120,7 +134,10 @@ export class WakeFile implements WaitQueueFile {
     return undefined;
   }
 
-  /** Passes a key to a sleeper. Only the first key after it fell asleep costs a system call. */
+  /**
+   * Tells a sleeper that the wait queue with this key was signalled. Only the first signal after the sleeper fell
+   * asleep costs a system call.
+   */
   wake(slot: number, key: number): void {
     if (this.#userCount <= 0) {
       return;
@@ -133,13 +150,17 @@ export class WakeFile implements WaitQueueFile {
     }
   }
 
-  /** @returns false if there are keys to take first. */
+  /** Marks the sleeper as asleep. @returns false if it has pending signals, which it must take first. */
   fallAsleep(slot: number): boolean {
     const before = Atomics.compareExchange(this.#words, SLEEPERS + slot * SLEEPER_WORDS, AWAKE, ASLEEP);
     return before === AWAKE || before === ASLEEP;
   }
 
-  /** Marks the sleeper as awake, and passes on its keys. @returns whether it was signalled. */
+  /**
+   * Marks the sleeper as awake, and calls `onKey` with the key of each signalled wait queue.
+   *
+   * @returns whether the sleeper was signalled.
+   */
   takeKeys(slot: number, onKey: (key: number) => void): boolean {
     const words = this.#words;
     const state = SLEEPERS + slot * SLEEPER_WORDS;
@@ -148,7 +169,7 @@ export class WakeFile implements WaitQueueFile {
     }
     for (let i = 0; i < KEY_WORDS; i++) {
       const index = state + LINE + i;
-      // The exchange of the state has acquired the keys, so a plain load is enough.
+      // The atomic exchange of the state above has made the keys visible, so a plain load is enough.
       let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0);
       for (; bits !== 0; bits &= bits - 1) {
         onKey((i << 5) + 31 - Math.clz32(bits & -bits));
@@ -173,15 +194,18 @@ export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName):
 }
 
 /**
- * Changes of a counter. Its writer announces the wait queue. If two counters share a wait queue, readers of the older
- * one poll.
+ * Returns the wait queue that signals the changes of a counter. The counter's writer announces the wait queue. If two
+ * counters share a wait queue, the readers of the older counter poll.
  */
 export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
   const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));
   return file?.waitQueueAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_WAIT_QUEUE;
 }
 
-/** For the writer of the counter, who then must signal each change. */
+/**
+ * Returns the wait queue of a counter, and announces it. The counter's writer calls this, and must then signal each
+ * change.
+ */
 export function announcedCounterWaitQueue(
   file: WakeFile | undefined,
   counters: CountersReader,

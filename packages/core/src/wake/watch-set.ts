@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the schedules of one thread, or the schedule of one client, need to be woken. `Schedule` arms the wait queues.
+ * A WatchSet holds the state that is needed to wake the schedules of one thread, or the schedule of one client.
+ * `Schedule` arms the wait queues.
  */
 import type { Sleeper } from './sleeper.ts';
 
@@ -8,19 +9,23 @@ import type { Sleeper } from './sleeper.ts';
 export const STORE_DELAY_NS = 200_000;
 
 /**
- * `standing`: armed before each visit; its job polls while the wait queue is not announced. `optional`: the same, but
- * it never makes its job poll. `on-demand`: as `standing`, from `want` until the next signal.
+ * The kinds of watches. A `standing` watch is armed before each visit, and its job polls while the wait queue is not
+ * announced. An `optional` watch is armed in the same way, but never makes its job poll. An `on-demand` watch acts like
+ * a `standing` watch, but only from a call of `want` until the next signal.
  */
 export type WatchKind = 'standing' | 'optional' | 'on-demand';
 
 export interface Watch {
-  /** Has the watch armed before the next visit. */
+  /** Asks the schedule to arm this watch before the next visit of its job. */
   want(): void;
   /** Call it before the memory of the wait queue is unmapped. Idempotent. */
   close(): void;
 }
 
-/** A test for work that nothing announces, and that is too rare to poll for. It costs less than a pass. */
+/**
+ * A periodic check for work that sends no signal, and that is too rare to justify polling. The check costs less than a
+ * pass.
+ */
 export interface Probe {
   readonly intervalNs: number;
   /** Wakes the job if it has work. @returns whether it did. */
@@ -28,14 +33,14 @@ export interface Probe {
 }
 
 export class WatchSet {
-  /** A thread that is woken calls it at least once in its interval. */
+  /** A thread with the idle strategy `wake` calls this probe at least once in the probe's interval. */
   probe: Probe | undefined = undefined;
   readonly sleeper: Sleeper;
   /**
    * Whether the thread idles by the strategy `wake`. Only then do sockets wake its jobs, and deadlines use their slack.
    */
   isWoken = false;
-  /** Whether jobs arm their wait queues. If not, a job polls from its next signal on. */
+  /** Whether jobs arm their wait queues. If false, a job starts polling after its next signal. */
   isArming = false;
   /** See `Datagrams.scan`. */
   scanSockets: (() => void) | undefined = undefined;

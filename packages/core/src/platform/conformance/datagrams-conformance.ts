@@ -19,7 +19,7 @@ interface Delivery {
   readonly context: number;
 }
 
-/** Needs a loopback interface with IPv4 and multicast. */
+/** Defines the conformance tests for datagrams. They need a loopback interface with IPv4 and multicast. */
 export function datagramsConformance(name: string, make: MakeSubject): void {
   describe(`datagrams: ${name}`, () => {
     opening(make);
@@ -256,7 +256,8 @@ function exchanging(make: MakeSubject): void {
       return clock.nanoTime() - startNs;
     };
     await send(subject, sender, pattern(4), addressOf(receiver));
-    expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000); // that socket is not polled
+    // the receiver has not been polled yet, so its datagram does not end the wait
+    expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000);
     expect(collect(receiver, [])).toBe(4);
     expect(waited(2_000_000)).toBeGreaterThanOrEqual(2_000_000);
     await send(subject, sender, pattern(4), addressOf(receiver));
@@ -280,7 +281,7 @@ function exchanging(make: MakeSubject): void {
   });
 }
 
-/** Lengths of the datagrams of one run, for several runs. */
+/** The runs to test. Each lists the lengths of its datagrams. */
 const RUNS: readonly (readonly number[])[] = [
   [100],
   [64, 64],

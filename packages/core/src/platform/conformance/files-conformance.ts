@@ -13,7 +13,7 @@ export function filesConformance(name: string, make: MakeSubject): void {
   });
 }
 
-/** Larger than the blocks of any file system, bytes. */
+/** A length in bytes that is larger than the block size of any file system. */
 const BLOCK = 64 * 1024;
 
 function at({ directory }: Subject, name: string): string {
@@ -184,7 +184,7 @@ function openFiles(make: MakeSubject): void {
     const holeAfterTruncation = file.nextHole(0);
     file.close();
     if (subject.platform.host.operatingSystem !== 'linux') {
-      return; // others may answer undefined
+      return; // other operating systems may answer undefined
     }
     expect(holes).toEqual([expect.any(Number), holes[0], 5 * BLOCK, 9 * BLOCK, 20 * BLOCK]);
     expect(data).toEqual([0, BLOCK, 8 * BLOCK, 8 * BLOCK, 20 * BLOCK]);

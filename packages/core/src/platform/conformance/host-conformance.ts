@@ -6,7 +6,7 @@ import { eventually, type MakeSubject, withSubject } from './subjects.ts';
 
 const NS_PER_MS = 1_000_000;
 
-/** Properties of the host, process ids and random numbers. */
+/** Tests the properties of the host, process ids and random numbers. */
 export function hostConformance(name: string, make: MakeSubject): void {
   describe(`host: ${name}`, () => {
     const test = withSubject(make);
@@ -94,7 +94,7 @@ export interface ThreadModules {
   readonly failing: string;
 }
 
-/** Messages, shared memory, failure and termination. */
+/** Tests the messages, shared memory, failure and termination of threads. */
 export function threadsConformance(name: string, make: MakeSubject, modules: ThreadModules): void {
   describe(`threads: ${name}`, () => {
     const test = withSubject(make);
@@ -157,7 +157,7 @@ export function threadsConformance(name: string, make: MakeSubject, modules: Thr
 
 // Requirements for every clock and scheduler.
 
-/** Monotonicity and resolution of the clocks, and that they agree. */
+/** Tests that the clocks are monotonic, have enough resolution, and agree with each other. */
 export function clockConformance(name: string, make: MakeSubject): void {
   describe(`clock: ${name}`, () => {
     const test = withSubject(make);
@@ -193,7 +193,7 @@ export function clockConformance(name: string, make: MakeSubject): void {
   });
 }
 
-/** Order, delay and cancellation of callbacks. */
+/** Tests the order, delay and cancellation of callbacks. */
 export function schedulerConformance(name: string, make: MakeSubject): void {
   describe(`scheduler: ${name}`, () => {
     const test = withSubject(make);

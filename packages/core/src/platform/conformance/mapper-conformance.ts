@@ -7,7 +7,7 @@ import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubje
 
 const PAGES = 4;
 
-/** Creation, sharing, rejected calls and unmapping. */
+/** Tests the creation, sharing and unmapping of mapped files, and the calls that must be rejected. */
 export function mapperConformance(name: string, make: MakeSubject): void {
   describe(`mapping: ${name}`, () => {
     creation(make);

@@ -19,7 +19,10 @@ export interface Subject {
 /** Creates a new subject for each test. */
 export type MakeSubject = () => Subject;
 
-/** Two minutes or more of real time. On a busy machine, the start of a thread or a look-up can take many seconds. */
+/**
+ * How often `eventually` calls `pass` before it gives up, which takes at least two minutes of real time. The limit is
+ * high because starting a thread or looking up a name can take many seconds on a busy machine.
+ */
 const PASSES_MAX = 120_000;
 
 /** Waits until the condition is true. @throws Error when it is still false after a limited number of passes. */
@@ -48,7 +51,7 @@ export function withSubject(
   };
 }
 
-/** The platform's interfaces say where Windows differs. */
+/** Whether the subject runs on Windows. The differences of Windows are documented in the platform's interfaces. */
 export function isOnWindows({ platform }: Subject): boolean {
   return platform.host.operatingSystem === 'win32';
 }

@@ -70,7 +70,10 @@ export class BackgroundSyncs {
   }
 }
 
-/** On some network file systems `close` reports that writing has failed. */
+/**
+ * Closes the file, and returns the error if that fails. On some network file systems, `close` is the call that reports
+ * a failed write.
+ */
 function closeError(descriptor: number): Error | undefined {
   try {
     fs.closeSync(descriptor);

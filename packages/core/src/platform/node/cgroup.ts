@@ -5,14 +5,23 @@
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 
-/** The heap may take half of the limit, of which the state of a service fills less than half. */
+/**
+ * The part of the memory limit that shared memory may use. It leaves room for the heap, which may take half of the
+ * limit. The state of a service fills less than half of the heap.
+ */
 const SHARED_MEMORY_FRACTION = 2 / 5;
 const ROOT = '/sys/fs/cgroup';
 
-/** It is read once, because that takes several files, and members check their free space many times a second. */
+/**
+ * The cached memory limit. Reading the limit takes several files, and members check their free space many times a
+ * second.
+ */
 let memoryLength: number | undefined;
 
-/** @returns Infinity if this process may use all memory of the machine. */
+/**
+ * @returns the memory limit of this process's cgroup in bytes, or Infinity if the process may use all memory of the
+ * machine.
+ */
 export function cgroupMemoryLength(): number {
   if (memoryLength === undefined) {
     const limit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
@@ -26,7 +35,7 @@ export function sharedMemoryAllowance(): number {
   return Math.floor(cgroupMemoryLength() * SHARED_MEMORY_FRACTION);
 }
 
-/** The bytes that they keep there now. 0 if the kernel does not tell. */
+/** The bytes that the processes of this cgroup now keep in in-memory file systems. 0 if the kernel does not tell. */
 export function sharedMemoryUsed(): number {
   const lines = textOf('/proc/self/cgroup');
   // A container sees its own cgroup at the root. Version 1 has a folder for each controller.

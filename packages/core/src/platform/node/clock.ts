@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The clocks of the operating system. `nanoTime` has the same zero in all threads of a process: the first thread sets
- * it, and others inherit it. Allocates nothing but its result, because it is called in every duty cycle.
+ * the zero, and the other threads inherit it. `nanoTime` allocates nothing but its result, because it is called in
+ * every duty cycle.
  *
- * A breakpoint, a signal or a sleeping laptop can stop all threads at once. None of them may blame another for that
- * time, so it can be left out: the threads note when they have last read the clock, and the first one that finds a long
- * gap takes it off for all. See ADR 179.
+ * A breakpoint, a signal or a sleeping laptop can pause all threads at once. Afterwards, no thread should conclude that
+ * another thread has timed out, so `nanoTime` can leave such pauses out. The threads record when the clock was last
+ * read. The first thread that finds a long gap subtracts it from the time of all threads. See ADR 179.
  */
 
 import { hrtime } from 'node:process';
@@ -14,23 +15,24 @@ import type { Clock } from '../platform.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
-/** Words that all threads share. Times are in ticks, which last for six years. */
+/** The indexes of the words that all threads share. The times in them are in ticks, and overflow after six years. */
 const REQUEST_COUNT = 0;
 const LAST_READING = 1;
 const LEFT_OUT = 2;
 const TICK_NS = 100_000_000;
-/** A longer time without a reading is a pause. */
+/** If no thread reads the clock for more ticks than this, the gap counts as a pause. */
 const PAUSE_TICKS = 20;
-/** This much of a pause counts, so that timers for heartbeats are due after it. */
+/** This many ticks of a pause still count as elapsed time, so that heartbeat timers are due after the pause. */
 const COUNTED_TICKS = 10;
 const TWO_POW_32 = 4294967296;
 
-// Compiled code creates no BigInt on the way into this array. `performance.now()` allocates a number on Node 20.
+// The clock is read into this array, because optimised code then creates no BigInt. The alternative,
+// `performance.now()`, allocates a number on Node 20.
 const reading = new BigInt64Array(1);
 const readingWords = new Uint32Array(reading.buffer);
 const readClock = hrtime.bigint;
 
-/** The low and the high word of the zero of this process. */
+/** Returns the clock reading that is time zero for this process, as a low and a high word. */
 function zeroWords(): Uint32Array {
   const inherited = getEnvironmentData(ZERO_KEY);
   const zero = typeof inherited === 'bigint' ? inherited : readClock();
@@ -47,14 +49,17 @@ function pauseWords(): Int32Array {
 }
 
 /**
- * Each thread has its own. A reading takes about 50 ns.
+ * The real clock. Each thread has its own instance. A reading takes about 50 ns.
  *
  * @source agrona/SystemNanoClock
  */
 export class NodeClock implements Clock {
   readonly #zero = zeroWords();
   readonly #pauses = pauseWords();
-  /** The time that is left out, and the real time at which this thread next looks for a pause. */
+  /**
+   * Element 0 is the total time that is left out. Element 1 is the real time at which this thread next looks for a
+   * pause.
+   */
   readonly #times = new Float64Array(2);
 
   epochMs(): number {
@@ -63,7 +68,7 @@ export class NodeClock implements Clock {
 
   nanoTime(): number {
     const times = this.#times;
-    // As `elapsedNs`, without its call.
+    // This repeats the code of `elapsedNs`, to save the call.
     reading[0] = readClock();
     const high = (readingWords[1] as number) - (this.#zero[1] as number);
     const realNs = high * TWO_POW_32 + ((readingWords[0] as number) - (this.#zero[0] as number));
@@ -75,7 +80,7 @@ export class NodeClock implements Clock {
   }
 
   leaveOutPauses(): () => void {
-    this.#lookForPause(); // the time up to now is no pause
+    this.#lookForPause(); // Records a reading, so that the time before this request is not taken for a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }

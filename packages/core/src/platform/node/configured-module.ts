@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Code of the application that a setting names. */
+/** Loads the application's modules that are named in settings. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigurationError } from '@aeron/base/internal';
@@ -30,7 +30,7 @@ export async function importConfigured(
   } catch (cause) {
     throw new ConfigurationError(`module can't be loaded: ${property}=${module}: ${String(cause)}`, { cause });
   }
-  // A CommonJS module may be seen as its default export alone.
+  // A CommonJS module may appear with only a default export, which then holds its named exports.
   return loaded[exportName] ?? (loaded['default'] as typeof loaded | undefined)?.[exportName];
 }
 

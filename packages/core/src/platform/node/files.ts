@@ -179,7 +179,7 @@ function openDirectory(name: string): number {
   if (process.platform !== 'win32') {
     return fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
   }
-  fs.opendirSync(name).closeSync(); // in place of O_DIRECTORY
+  fs.opendirSync(name).closeSync(); // fails unless this is a directory, as O_DIRECTORY would
   return fs.openSync(name, 'r+'); // Windows flushes only what is open for writing
 }
 
@@ -194,7 +194,10 @@ function statsOf(name: string): fs.Stats | undefined {
   }
 }
 
-/** A path below a file does not exist. Some versions of Node report that as an error, others do not. */
+/**
+ * Whether the error says that a part of the path is a file, so the path does not exist. Only some versions of Node
+ * throw in that case.
+ */
 function isBelowFile(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOTDIR';
 }
@@ -204,7 +207,7 @@ function createDirectory(directory: string, access: FileAccess | undefined): voi
   try {
     fs.mkdirSync(directory, modes.directory);
   } catch (error) {
-    refuseForeignLinks(directory); // somebody may have been faster
+    refuseForeignLinks(directory); // another user may have just put a link at this path
     const isThere = fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory() ?? false;
     if (!isThere) {
       throw error;

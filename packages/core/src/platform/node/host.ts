@@ -13,7 +13,7 @@ import { NodeThreadWatch } from './thread-watch.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
-/** They share one listener, because Node warns of more than ten. */
+/** The callbacks of `onBeforeExit`. They share one listener, because Node warns about more than ten listeners. */
 const beforeExitCallbacks = new Set<() => void>();
 
 function runBeforeExitCallbacks(): void {
@@ -22,7 +22,7 @@ function runBeforeExitCallbacks(): void {
   }
 }
 
-/** Later changes of `process.env` have no effect on `environment`. */
+/** The real process and machine. `environment` is a copy, so later changes of `process.env` do not affect it. */
 export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
@@ -40,7 +40,8 @@ export class NodeHost implements Host {
   readonly bootId = bootId();
 
   get heapBytes(): number {
-    // V8's figure includes the young generation, which matters when the heap is small.
+    // V8's `heap_size_limit` includes the young generation, which matters when the heap is small. So the configured
+    // size of the old generation is taken into account, too.
     const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
     const givenMiB = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
     const oldLength = (givenMiB || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
@@ -50,7 +51,7 @@ export class NodeHost implements Host {
 
   isProcessAlive(id: number): boolean {
     if (!Number.isInteger(id) || id <= 0) {
-      return false; // other ids mean process groups
+      return false; // `kill` takes 0 and negative ids for process groups
     }
     try {
       process.kill(id, 0);
@@ -114,7 +115,10 @@ export class NodeHost implements Host {
 
 const DEBUGGED_KEY = 'aeron.debugged';
 
-/** Only the main thread knows. It passes the answer on to the threads that it starts afterwards. */
+/**
+ * Whether the process accepts a debugger. Only the main thread can find that out, and it passes the answer to the
+ * threads that it starts afterwards.
+ */
 export function isDebugged(): boolean {
   if (isMainThread) {
     const inspector = loadOptionalModule('node:inspector').module as { url?(): string | undefined } | undefined;

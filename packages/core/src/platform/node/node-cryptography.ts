@@ -58,7 +58,8 @@ export class NodeCryptography implements Cryptography {
 
 function importPrivateKey(key: Uint8Array): crypto.KeyObject {
   try {
-    // Several times faster than PKCS #8. A version of Node that wants the public half, too, takes the slow way.
+    // Importing a JWK is several times faster than importing PKCS #8. If this version of Node demands the public key in
+    // the JWK, the code falls back to PKCS #8.
     return crypto.createPrivateKey({ format: 'jwk', key: { ...X25519, d: base64Url(key), x: '' } });
   } catch {
     const encoded = Buffer.concat([Buffer.from(PKCS8_PREFIX, 'hex'), key]);
@@ -78,7 +79,10 @@ function usableOpenSsl(): OpenSsl | undefined {
   return openSsl === 'unusable' ? undefined : openSsl;
 }
 
-/** The functions are found by their names, so they could be those of another library. */
+/**
+ * Checks that the native functions give the same results as Node's cipher. They were found by name, so they could
+ * belong to another library.
+ */
 function agreesWithNode(ssl: OpenSsl): boolean {
   const key = crypto.randomBytes(32);
   const plain = crypto.randomBytes(100);

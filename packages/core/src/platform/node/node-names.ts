@@ -26,12 +26,15 @@ class NodeNameLookup implements NameLookup {
 }
 
 /**
- * Addresses have the order of the operating system's resolver.
+ * Looks up host names. The addresses are in the order that the operating system's resolver returns.
  *
  * @source aeron-driver/DefaultNameResolver
  */
 export class NodeNames implements Names {
-  /** Look-ups of one name share a thread, so that retries do not fill the queue while a name server is silent. */
+  /**
+   * The look-ups in progress, by name. Requests for the same name share one look-up, so that retries do not fill Node's
+   * queue while a name server does not answer.
+   */
   readonly #pending = new Map<string, NodeNameLookup>();
 
   lookup(host: string): NameLookup {
@@ -57,7 +60,10 @@ export class NodeNames implements Names {
     return result;
   }
 
-  /** A name such as `localhost` needs no name server, so it must not wait in the queue behind those that do. */
+  /**
+   * Resolves a numeric address at once. If all look-up threads are busy, it also reads the hosts file, so that a name
+   * such as `localhost` does not wait behind look-ups that need a name server.
+   */
   #knownAddresses(host: string): readonly LookupAddress[] {
     const family = isIP(host);
     if (family !== 0) {

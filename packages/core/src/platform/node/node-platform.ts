@@ -21,7 +21,7 @@ export interface NodePlatformOptions {
   readonly mapping?: ChooseMapperOptions;
   /** Transport of datagrams; default `dgram`, which works in every thread that returns to its event loop. */
   readonly datagrams?: ChooseTransportOptions;
-  /** Who may use new files. By default only this user, except in a directory that was made for a group. */
+  /** Who may use new files. By default, only this user may, except in a directory that was made for a group. */
   readonly fileAccess?: FileAccess;
 }
 
@@ -66,7 +66,9 @@ interface Handle {
 
 /** Uses the real timers even if a test has replaced the global ones. */
 export class NodeScheduler implements Scheduler {
-  /** The event loop sleeps although an unreferenced immediate is pending. This timer ends that sleep. */
+  /**
+   * A timer that wakes the event loop. Without it, the loop could sleep although an unreferenced immediate is pending.
+   */
   #nudge: NodeJS.Timeout | undefined;
 
   soon(callback: () => void, keepAlive = true): unknown {

@@ -14,14 +14,14 @@ const WRITE_BITS = 0o222;
 const PIPE = 0;
 const SOCKETS = 2;
 const EVENT_LOOP = 4;
-/** `ppoll` ignores it. */
+/** A descriptor value that `ppoll` ignores. */
 const NO_DESCRIPTOR = -1;
 
-/** Sockets that the event loop does not know. */
+/** Sockets that are polled directly, and are not registered with the event loop. */
 export interface PolledSockets {
-  /** @returns a descriptor that is readable while one of them is; negative if there are none. */
+  /** @returns a descriptor that is readable while any of the sockets is readable; negative if there are no sockets. */
   prepareWait(): number;
-  /** Set after a wait: whether none of them is readable. */
+  /** Set after a wait: true if no socket is readable. */
   isQuiet: boolean;
 }
 
@@ -50,7 +50,7 @@ class NodeWakePipes implements WakePipes {
     if (this.#native.mkfifo(path, file & WRITE_BITS) !== 0) {
       return false;
     }
-    // Only writers may read, because a reader can take a wake-up away from the sleeper.
+    // Read permission goes only to users who may also write, because a reader can take a wake-up away from the sleeper.
     const writers = (ignoresUmask ? file : statSync(path).mode) & WRITE_BITS;
     chmodSync(path, writers | (writers << 1));
     return true;
@@ -96,11 +96,11 @@ class NodeWakePipes implements WakePipes {
 
 // An open FIFO, as either end of a wake pipe.
 
-/** Every writer is also a reader. So opening never blocks, and writing never raises SIGPIPE. */
+/** A FIFO is always opened for both reading and writing, so opening never blocks, and writing never raises SIGPIPE. */
 const OPEN_FLAGS = constants.O_RDWR | constants.O_NONBLOCK | constants.O_NOFOLLOW | constants.O_NOCTTY;
 const F_DUPFD_CLOEXEC = 1030;
 const CLOSED = -1;
-/** The content means nothing. */
+/** The buffer for writing to and draining FIFOs. Its content does not matter. */
 const BYTES = new Uint8Array(1024);
 
 class Fifo implements WakePipe, WakePipeWriter {
@@ -113,13 +113,16 @@ class Fifo implements WakePipe, WakePipeWriter {
     this.#native = native;
   }
 
-  /** Another user may have put a link or a file there. Nothing is ever written to those. */
+  /**
+   * Opens a FIFO. Returns undefined if the path is a link or an ordinary file, which another user may have put there,
+   * so that nothing is ever written to such a file.
+   */
   static open(path: string, native: NativeCalls): Fifo | undefined {
     let descriptor: number;
     try {
       descriptor = openSync(path, OPEN_FLAGS);
     } catch {
-      return undefined; // the caller does without, whatever the reason
+      return undefined; // whatever the reason, the caller continues without this wake pipe
     }
     if (fstatSync(descriptor).isFIFO()) {
       return new Fifo(descriptor, native);
@@ -138,7 +141,8 @@ class Fifo implements WakePipe, WakePipeWriter {
   }
 
   listen(listener: () => void): void {
-    // A worker thread closes both its sockets and its files when it ends. So they must not share a descriptor.
+    // The socket gets a duplicate of the descriptor. A worker thread closes both its sockets and its files when it
+    // ends, so a shared descriptor would be closed twice.
     const fd = this.#native.fcntl(this.descriptor, F_DUPFD_CLOEXEC, 0);
     const callback = (): boolean => {
       listener();

@@ -95,20 +95,30 @@ export class NodeOpenFile implements OpenFile {
 
 // Writes to a file with the C library. For one short frame, that takes a fifth less time than `fs.writeSync`.
 
-/** @returns the number of bytes written. After a failure that is 0, and `fs` can repeat the call to get the error. */
+/**
+ * @returns the number of bytes written, or 0 after a failure. The caller can then repeat the write with `fs` to get the
+ * error.
+ */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
 
 interface Koffi {
   load(path: string | null): { func(definition: string): (...values: unknown[]) => number };
 }
 
-/** The address of a view is looked up once. That pays for terms, and not for small buffers that are written once. */
+/**
+ * The minimum length of a source for a direct write. The address of each source must be looked up once. That pays off
+ * for term buffers, but not for small buffers that are written only once.
+ */
 const SOURCE_LENGTH_MIN = 64 * 1024;
 const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 
 const directWrite = boundOnce(() => (IS_SUPPORTED ? bindKoffi(bind) : new Error('this platform has no direct write')));
 
-/** Writes nothing where the call is not available. @throws RangeError if the range is not inside of `source`. */
+/**
+ * Writes through the C library. It writes nothing and returns 0 if that call is not available, or if `source` is small.
+ *
+ * @throws RangeError if the range is not inside of `source`.
+ */
 const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, position) => {
   if (!IS_SUPPORTED || source.length < SOURCE_LENGTH_MIN) {
     return 0;
@@ -119,7 +129,8 @@ const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, positio
 
 function bind(koffi: Koffi): DirectWrite {
   const library = koffi.load(null);
-  // Linux writes less than 2^31 bytes at a time, and koffi returns an `int` faster.
+  // The result is declared as `int`, which koffi returns faster. That is safe, because Linux writes less than 2^31
+  // bytes at a time.
   const pwrite = library.func('int pwrite(int, uintptr_t, size_t, int64_t)');
   const addresses = new MemoryAddresses({ addressOf: library.func('uintptr_t memset(void *, int, size_t)') });
   const register = new Float64Array(1);
@@ -159,8 +170,8 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
     return undefined;
   }
   const { size, blocks } = fs.fstatSync(descriptor);
-  // File systems without support for holes report the whole file as data. Fewer allocated blocks than its length reveal
-  // that.
+  // A file system without support for holes reports the whole file as data. That case shows when no hole is reported,
+  // although the allocated blocks cover less than the file's length.
   if (blocks * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }

@@ -22,7 +22,7 @@ interface Koffi {
 /** The functions of OpenSSL, and the memory that all ciphers of a thread share. Pointers are numbers. */
 export type OpenSsl = ReturnType<typeof bind>;
 
-/** @returns why the functions can't be used, if this build of Node does not export them. @cold */
+/** @returns the functions of OpenSSL, or an Error if this build of Node does not export them. @cold */
 export function loadOpenSsl(): OpenSsl | Error {
   return bindKoffi(bind);
 }
@@ -54,7 +54,7 @@ function bind(koffi: Koffi) {
 
 export class OpenSslAead implements Aead {
   readonly #ssl: OpenSsl;
-  /** 0 after `close`. */
+  /** The address of the OpenSSL cipher context, or 0 after `close`. */
   #context: number;
 
   constructor(ssl: OpenSsl, key: Uint8Array) {

@@ -5,11 +5,11 @@ import { PerformanceObserver, performance } from 'node:perf_hooks';
 import type { ThreadTimes, ThreadWatch } from '../platform.ts';
 import { NS_PER_MS } from '../time-units.ts';
 
-/** Shorter collections explain no pause. */
+/** Garbage collections shorter than this are ignored, because they can't explain a pause. */
 const MIN_COLLECTION_MS = 1;
 const KEPT_COLLECTIONS = 64;
 
-/** Each thread has its own instance of this module. */
+/** The total time that this thread has spent in blocking syncs. Each thread has its own instance of this module. */
 let syncingMs = 0;
 
 /** Runs a sync that blocks this thread, and notes its duration. */
@@ -26,14 +26,14 @@ export class NodeThreadWatch implements ThreadWatch {
   readonly #text = Buffer.alloc(128);
   readonly #collections: { readonly startMs: number; readonly endMs: number }[] = [];
   readonly #observer: PerformanceObserver | undefined;
-  /** The statistics of the scheduler of Linux. Undefined on other systems. */
+  /** The descriptor of the file with the Linux scheduler's statistics for this thread. Undefined on other systems. */
   #descriptor: number | undefined;
 
   constructor() {
     try {
       this.#descriptor = fs.openSync('/proc/thread-self/schedstat', 'r');
     } catch {
-      // Then the times of the scheduler are unknown.
+      // Without this file, the scheduler's times are reported as unknown.
     }
     const { supportedEntryTypes } = PerformanceObserver as { readonly supportedEntryTypes?: readonly string[] };
     if (supportedEntryTypes?.includes('gc') === true) {

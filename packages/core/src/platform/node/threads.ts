@@ -19,8 +19,9 @@ class NodeThread implements ThreadHandle {
 
   constructor(name: string, module: string, data: unknown) {
     this.name = name;
-    isDebugged(); // the new thread inherits the answer
-    // Turbopack takes the argument of `new Worker` for a pattern of files to bundle, and fails on this one.
+    isDebugged(); // called so that the new thread inherits the result
+    // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
+    // files to bundle, and fails on this argument.
     this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data }]);
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
@@ -66,9 +67,11 @@ class NodeThread implements ThreadHandle {
 }
 
 /**
- * A thread inherits all options of Node. They can't be listed without some, because Node rejects those of the whole
- * process in a list, and reads NODE_OPTIONS anyway. With --input-type Node refuses a file as the first module, so a
- * module without a file imports it.
+ * Returns the URL with which a thread starts. With `--input-type`, Node refuses a file as the first module, so the
+ * thread then starts with a `data:` module that imports the file.
+ *
+ * The thread can't simply be started without that option. Node rejects process-wide options in an explicit list of
+ * options, and reads NODE_OPTIONS anyway.
  */
 function entryOf(module: string): URL {
   const url = module.startsWith('file:') ? new URL(module) : pathToFileURL(module);
@@ -97,7 +100,7 @@ export function nodeThreadContext(): ThreadContext {
     },
     onExit: (callback) => void process.once('exit', callback),
     close: () => {
-      // The port of Deno has no close(). There a thread ends when nothing listens to its port.
+      // In Deno, the message port has no close(). A thread ends there when its message port has no listeners.
       for (const listener of listeners) {
         port.off('message', listener);
       }
@@ -128,10 +131,11 @@ function isError(value: unknown): value is Error {
 // Finds the modules that threads run.
 
 /**
- * In a build it is always the ES module, even for a caller that was loaded with `require`. A thread can run either.
+ * Returns the URL of the module that a thread runs. In a build this is always the ES module, even if the caller was
+ * loaded with `require`, because a thread can run either format.
  *
- * @param name of the entry, without extension. In a build it lies beside the caller.
- * @param sourceFolder where it lies in the sources, relative to the caller.
+ * @param name the name of the entry module, without extension. In a build, the module lies beside the caller.
+ * @param sourceFolder the module's folder in the sources, relative to the caller.
  * @param callerUrl `import.meta.url` of the caller. A CommonJS bundle has none.
  * @returns URL of the module.
  */
@@ -141,8 +145,8 @@ export function threadModule(name: string, sourceFolder: string, callerUrl: stri
 }
 
 /**
- * False in a bundle that has kept no trace of the installed files, as those of esbuild, or if the module could not
- * import its dependencies.
+ * Whether a thread could run the module at this URL. It can't if a bundler such as esbuild has kept no trace of the
+ * installed files, or if the module could not import its dependencies.
  */
 export function isModulePresent(url: string): boolean {
   return url.startsWith('file:') && existsSync(new URL(url)) && hasLinks(url);

@@ -64,7 +64,7 @@ export class DiskFaults {
    * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it.
    */
   failedSyncDropsData = false;
-  /** Sees each call before it takes effect. What it throws, the call throws. */
+  /** Called before each disk operation takes effect. If this callback throws, the operation throws the same error. */
   onCall: ((operation: DiskOperation, path: string) => void) | undefined;
   readonly #random: SeededRandom;
   readonly #permissions = new Map<string, Permission>();
@@ -74,7 +74,7 @@ export class DiskFaults {
     this.#random = random;
   }
 
-  /** Whether calls that were told to fail have not been made yet. */
+  /** Whether some scheduled failures have not happened yet. */
   get isPending(): boolean {
     return this.#faults.length > 0;
   }

@@ -26,7 +26,7 @@ export type { UnsyncedFate };
 type Node = Inode | 'directory';
 type NameAndNode = readonly [path: string, node: Node | undefined];
 
-/** Paths must be canonical. */
+/** The disk of a simulated host. All paths that are passed to it must be canonical. */
 export class SimulatedDisk {
   readonly faults: DiskFaults;
   readonly volumes: readonly Volume[];
@@ -165,7 +165,7 @@ export class SimulatedDisk {
     this.startDirectorySync(path)();
   }
 
-  /** Starts a sync of the present names. @returns a function that completes it. */
+  /** Starts a sync of the names that the directory has now. @returns a function that completes the sync. */
   startDirectorySync(path: string): () => void {
     const node = this.#nodes.get(path);
     if (node !== 'directory') {
@@ -188,7 +188,10 @@ export class SimulatedDisk {
     this.#journal.startSync(parentPath(path))();
   }
 
-  /** Gives a file this content at once and for good. The rest up to `length` is a hole. No fault affects it. */
+  /**
+   * Sets the content of a file at once and durably. The rest of the file up to `length` is a hole. No fault affects
+   * this call.
+   */
   plantFile(path: string, data: Uint8Array, length: number): void {
     const inode = this.#nodes.has(path) ? this.file('open', path) : this.#create(path);
     inode.resize(0, inode.modifiedMs);
@@ -211,7 +214,7 @@ export class SimulatedDisk {
     }
   }
 
-  /** Call it after all processes of the host have ended. */
+  /** Applies a power failure to the disk. Call it after all processes of the host have ended. */
   losePower(fate: UnsyncedFate): void {
     this.#undoNames(this.#journal.takeLost(fate, this.#random, this.#epochMs()));
     for (const [path, node] of [...this.#nodes]) {
@@ -284,7 +287,10 @@ export class SimulatedDisk {
     }
   }
 
-  /** Checks in the order of Linux, which decides the error code. */
+  /**
+   * Checks that a rename is possible. The checks run in the same order as in Linux, because the order decides which
+   * error code is thrown.
+   */
   #checkRename(from: string, to: string, node: Node | undefined, replaced: Node | undefined): void {
     const fail = (code: string): never => {
       throw systemError(code, 'rename', `${from}' -> '${to}`);
@@ -365,7 +371,12 @@ class NameJournal<Node> {
     this.#entries.push({ timeMs: nowMs, directories, changes });
   }
 
-  /** @returns a function that makes the present changes in this directory durable, and those that they build on. */
+  /**
+   * Starts a sync of a directory.
+   *
+   * @returns a function that makes the directory's changes so far durable, together with the earlier changes that they
+   * depend on.
+   */
   startSync(directory: string): () => void {
     const directories = new Set([directory]);
     const synced = new Set<Entry<Node>>();

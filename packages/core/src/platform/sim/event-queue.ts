@@ -11,7 +11,7 @@ export interface SimulatedEvent {
   callback: (() => void) | undefined;
 }
 
-/** Virtual time moves only here. */
+/** The queue of pending events. Virtual time advances only when this queue runs. */
 export class EventQueue {
   readonly #heap: SimulatedEvent[] = [];
   #sequence = 0;

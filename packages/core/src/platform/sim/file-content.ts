@@ -19,7 +19,7 @@ export interface PinnedRange {
   readonly release: () => void;
 }
 
-/** Only the bytes. Disk space, durability and names are handled elsewhere. */
+/** The bytes of a simulated file. Disk space, durability and names are handled elsewhere. */
 export class FileContent {
   #extents: Extent[] = [];
   #length = 0;

@@ -11,15 +11,15 @@ import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;
 /**
- * Most sectors of mapped files are empty. They share this content, because allocating it for each would slow down
- * simulations.
+ * The content of an empty sector. Most sectors of mapped files are empty, and they all share this array, because
+ * allocating an array for each would slow down simulations.
  */
 const EMPTY_SECTOR = new Uint8Array(SECTOR_LENGTH);
 const scratch = new Uint8Array(SECTOR_LENGTH);
 
 /**
- * What happens to unsynced data in a power failure. `random` decides for each sector, and how many of the last name
- * changes are lost.
+ * What happens to unsynced data in a power failure. With `random`, each sector is kept or lost at random, and a random
+ * number of the latest name changes is lost.
  */
 export type UnsyncedFate = 'random' | 'lost' | 'kept';
 
@@ -31,7 +31,7 @@ interface Sector {
 const HOLE: Sector = { bytes: EMPTY_SECTOR, isWritten: false };
 const ZEROS: Sector = { bytes: EMPTY_SECTOR, isWritten: true };
 
-/** Uses disk space while a name, an open file or a mapping refers to it. */
+/** A simulated file. It uses disk space as long as a name, an open file or a mapping refers to it. */
 export class Inode {
   readonly volume: Volume;
   content = new FileContent();
@@ -48,7 +48,10 @@ export class Inode {
   #durableLength = 0;
   /** For each sector that differs from the disk: its content on the disk. */
   readonly #durableSectors = new Map<number, Sector>();
-  /** The same for sectors that a failed sync has given up. Only another write makes a sync store them. */
+  /**
+   * The on-disk content of each sector whose new data a failed sync has dropped. A later sync stores such a sector only
+   * after it was written again.
+   */
   readonly #droppedSectors = new Map<number, Sector>();
   /** Sectors that the device can't read. */
   readonly #badSectors = new Set<number>();
@@ -79,7 +82,7 @@ export class Inode {
     this.#freeIfUnused();
   }
 
-  /** After a power failure has undone changes of names. */
+  /** Sets whether the file has a name, after a power failure has undone name changes. */
   setLinked(isLinked: boolean): void {
     if (isLinked && !this.isLinked) {
       this.isLinked = true;
@@ -119,7 +122,10 @@ export class Inode {
     return true;
   }
 
-  /** To change a part of a sector, the kernel must read it. */
+  /**
+   * Whether a range can be written. A partial write of a bad sector fails, because the kernel must read the sector
+   * first.
+   */
   isWritable(position: number, length: number): boolean {
     const end = position + length;
     return (
@@ -146,7 +152,7 @@ export class Inode {
   }
 
   resize(length: number, nowMs: number): void {
-    // Holes need no record: they read the same before and after.
+    // The old content of holes need not be saved, because a hole reads as zeros both before and after the change.
     const dataEnd = Math.min(this.length, this.#writtenSectors.length * SECTOR_LENGTH);
     this.#remember(length, Math.max(0, dataEnd - length));
     this.content.resize(length);
@@ -215,13 +221,14 @@ export class Inode {
     this.#durableSectors.clear();
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
-      // Stores to mapped memory are not observed, so any of it may change after this.
+      // The simulation can't see stores to mapped memory, so it assumes that the whole range changes after this sync.
       this.#remember(range.offset, range.length);
     }
   }
 
   /**
-   * After a failed sync. Mapped files are spared, because stores that would dirty their pages again are not observed.
+   * Marks the unsynced sectors as dropped, after a failed sync. A file with a writable mapping is exempt, because the
+   * simulation can't see the stores that would make its pages dirty again.
    */
   dropUnsynced(): void {
     if (this.#writableRanges.size === 0) {
@@ -336,7 +343,7 @@ export class Inode {
       : !isWritten;
   }
 
-  /** The result is valid until the next call. */
+  /** Returns the bytes of a sector, without a copy if possible. The result is valid until the next call. */
   #viewSector(sector: number): Uint8Array {
     const bytes = this.content.view(sector * SECTOR_LENGTH, SECTOR_LENGTH);
     if (bytes === undefined) {
@@ -355,7 +362,7 @@ export class Inode {
     this.#writtenSectors.fill(1, Math.floor(position / SECTOR_LENGTH), end);
   }
 
-  /** Sectors after the end of the file are holes if it grows again. */
+  /** Marks the sectors after the new end of the file as unwritten, so that they are holes if the file grows again. */
   #forgetWritten(length: number): void {
     this.#writtenSectors.fill(0, Math.ceil(length / SECTOR_LENGTH));
   }

@@ -7,7 +7,10 @@
 const SLAB_LENGTH = 32 * 1024;
 /** V8 keeps shorter arrays in its heap, where they are cheap. */
 const MAX_HEAP_ARRAY_LENGTH = 64;
-/** Longer files stay mostly untouched, so clearing them would cost more than new pages. */
+/**
+ * The longest array that is reused. Longer files stay mostly untouched, so clearing their memory would cost more than
+ * getting new pages.
+ */
 const MAX_POOLED_LENGTH = 16 * 1024 * 1024;
 const MAX_POOL_LENGTH = 512 * 1024 * 1024;
 
@@ -31,9 +34,9 @@ function fromSlab(length: number): Uint8Array {
   return bytes;
 }
 
-/** Lets worlds that follow each other use the same memory for their mapped files. */
+/** Lets simulated worlds that run one after the other reuse the same memory for their mapped files. */
 export class MemoryPool {
-  /** By length. */
+  /** The free arrays, by their length. */
   readonly #free = new Map<number, Uint8Array[]>();
   readonly #taken: Uint8Array[] = [];
   #length = 0;
@@ -55,7 +58,8 @@ export class MemoryPool {
   /** Takes all memory back. No world that has used the pool may run again. */
   reclaim(): void {
     if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
-      // It may be full of lengths that nobody needs any more.
+      // The pool is almost full, perhaps with arrays of lengths that nobody needs any more, so its free arrays are
+      // dropped.
       this.#free.clear();
       this.#length = this.#taken.reduce((sum, { length }) => sum + length, 0);
     }

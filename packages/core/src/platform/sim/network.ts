@@ -25,7 +25,7 @@ import type { SimulatedSocket } from './simulated-socket.ts';
 /** Called for each datagram, once per receiving host. `drop` counts as lost. */
 export type Interceptor = (datagram: DatagramInFlight) => 'pass' | 'drop';
 
-/** Changes of links and partitions apply to datagrams that are sent afterwards. */
+/** The network of a simulated world. Changes of links and partitions apply to datagrams that are sent afterwards. */
 export class SimulatedNetwork {
   readonly counts: NetworkCounts = {
     sent: 0,
@@ -49,9 +49,9 @@ export class SimulatedNetwork {
    * on Linux.
    */
   multicastAll = true;
-  /** Each drops the datagrams between hosts for which it returns true, as a firewall does. */
+  /** Firewall filters. A datagram between hosts is dropped if any of these functions returns true for it. */
   readonly filters: ((datagram: DatagramInFlight) => boolean)[] = [];
-  /** Links, partitions and filters see the real addresses of both ends, whatever these routers make of them. */
+  /** The routers that translate addresses. Links, partitions and filters still see the real addresses of both ends. */
   readonly routers: SimulatedRouter[] = [];
   readonly #events: EventQueue;
   readonly #random: SeededRandom;
@@ -83,7 +83,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Sets the links between hosts. Those with a setting of their own keep it. */
+  /** Changes the default model of the links between hosts. A link that was set with `setLink` keeps its own model. */
   setDefaultLink(model: Partial<LinkModel>): void {
     this.#defaultModel = { ...this.#defaultModel, ...model };
     this.#applyModels();
@@ -277,7 +277,9 @@ export class SimulatedNetwork {
   }
 }
 
-/** Each datagram needs a key several times, and a new string would have to be hashed each time. */
+/**
+ * A cache of link keys. Each datagram needs its key several times, and a new string would have to be hashed each time.
+ */
 const linkKeys = new Map<string, Map<string, string>>();
 
 function linkKey(from: string, to: string): string {
@@ -315,7 +317,7 @@ function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
 
 const BITS_PER_BYTE = 8;
 
-/** Has its own random generator, so that other traffic does not change its decisions. */
+/** One direction of a link. It has its own random generator, so that other traffic does not change its decisions. */
 class Link {
   model: LinkModel;
   readonly #random: SeededRandom;
@@ -414,8 +416,9 @@ class SocketTable {
   }
 
   /**
-   * Returns at most one socket: preferably one that is connected to the sender, then one bound to the exact address,
-   * then one on the wildcard address; the newest of several.
+   * Returns the socket that receives a unicast datagram, as a list of at most one. A socket that is connected to the
+   * sender comes first, then a socket bound to the exact address, then a socket on the wildcard address. Among equal
+   * sockets, the newest wins.
    */
   unicastReceiver(host: SimulatedHost, datagram: DatagramInFlight): readonly SimulatedSocket[] {
     let best: SimulatedSocket | undefined;

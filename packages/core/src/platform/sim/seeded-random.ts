@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Random numbers that are repeatable by a seed: xoshiro128** seeded by splitmix32. For simulations and tests, not for
- * secrets. Users that draw numbers independently of each other need a `fork` each, or the results would depend on their
- * order.
+ * Random numbers that a seed makes repeatable: xoshiro128** seeded by splitmix32. They are for simulations and tests,
+ * not for secrets. Give each independent user its own `fork`, or the results would depend on the order in which the
+ * users draw numbers.
  */
 
 const TWO_POW_32 = 4294967296;

@@ -6,10 +6,10 @@ import { encrypt } from '../node/portable-aead.ts';
 import type { Aead } from '../platform.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
-/** Finds a nonce that is used twice with one key. The counter of a key must rise. */
+/** Detects a nonce that is used twice with one key, by checking that the counter of each key always increases. */
 export class UsedNonces {
   usedCount = 0;
-  /** Also counted, because an agent catches what is thrown. */
+  /** The number of reused nonces. `use` also throws for each, but an agent may catch that error. */
   reusedCount = 0;
   readonly #lastCounters = new Map<string, number>();
 

@@ -8,10 +8,10 @@ import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
-/** A slow sync looks at this interval whether the disk has become faster. */
+/** The interval at which a slow sync checks whether the disk has become faster. */
 const SYNC_CHECK_MS = 20;
 
-/** Throws if its process has ended. */
+/** The files of one simulated process. Calls throw once the process has ended. */
 export class SimulatedFiles implements Files {
   /** Number of syncs that run in the background. */
   pendingSyncCount = 0;
@@ -50,7 +50,7 @@ export class SimulatedFiles implements Files {
     return this.#stat(path) === 'directory' ? 0 : this.#disk.file('stat', canonicalPath(path)).modifiedMs;
   }
 
-  /** A simulated host has one user. */
+  /** Always returns the mode for a private file, because a simulated host has only one user. */
   permissions(path: string): number {
     this.length(path); // throws if there is no such file
     return 0o600;

@@ -24,7 +24,7 @@ export class SimulatedHost {
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
-  /** By path. A claimed wake pipe has `onWake`. */
+  /** The wake pipes of this host, by path. `onWake` is set while a wake pipe is claimed. */
   readonly wakePipes = new Map<string, { onWake: (() => void) | undefined }>();
   readonly #nowNs: () => number;
   readonly #clock: { skewMs: number };
@@ -89,15 +89,16 @@ export class SimulatedHost {
 }
 
 /**
- * Created by `SimulatedHost.startProcess`. The platform calls `assertAlive` in each operation, and `own` for each
- * resource.
+ * A simulated process, created by `SimulatedHost.startProcess`. The platform calls `assertAlive` in each operation, and
+ * `own` for each resource.
  */
 export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
   readonly startedNs: number;
   /**
-   * Syncs that the process has waited for. They take no virtual time, so a simulation can hold the process afterwards.
+   * The number of blocking syncs that the process has made. They take no virtual time, so a simulation can use this
+   * count to pause the process afterwards.
    */
   blockingSyncCount = 0;
   #isAlive = true;
@@ -114,7 +115,7 @@ export class SimulatedProcess {
     return this.#isAlive;
   }
 
-  /** @throws Error if the process has ended: the test still uses its platform. */
+  /** @throws Error if the process has ended, which means that a test still uses the platform of a dead process. */
   assertAlive(): void {
     if (!this.#isAlive) {
       throw new Error(`simulated process has ended: host=${this.host.name} pid=${this.pid}`);

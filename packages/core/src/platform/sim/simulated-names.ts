@@ -14,7 +14,7 @@ class SimulatedLookup implements NameLookup {
 export class SimulatedNameService {
   /** Duration of a look-up. */
   latencyNs = 1_000_000;
-  /** The names whose look-up takes another time. */
+  /** Look-up durations for individual names, which override `latencyNs`. */
   readonly latenciesNs = new Map<string, number>();
   readonly #events: EventQueue;
   readonly #table = new Map<string, readonly string[]>([['localhost', ['127.0.0.1', '::1']]]);
@@ -38,7 +38,7 @@ export class SimulatedNameService {
     this.#failures.set(name, code);
   }
 
-  /** The result is what the table has when the latency is over. */
+  /** Starts a look-up. Its result is taken from the table when the latency has passed. */
   lookup(host: string): NameLookup {
     const lookup = new SimulatedLookup();
     if (isNumeric(host)) {

@@ -39,7 +39,7 @@ export interface SharedDependencies {
   readonly names: SimulatedNameService;
   readonly nonces: UsedNonces;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
-  /** Undefined in a world whose agents have a fixed order. */
+  /** Creates the Lag of an agent. Undefined in a world whose agents run in a fixed order. */
   readonly newLag: (() => Lag) | undefined;
   readonly socketBuffers: BufferBounds;
   /** Virtual duration of one turn of the event loop, and of opening a socket. */
@@ -50,7 +50,10 @@ export interface SharedDependencies {
 export interface SimulatedProcessOptions {
   readonly environment?: Readonly<Record<string, string>>;
   readonly userName?: string;
-  /** Shortest time that a timer takes now, ms. It saves the polls of a process while nothing else runs. Default 1. */
+  /**
+   * Returns the current minimum duration of a timer in ms; default 1. A larger value makes the process poll less often,
+   * which saves work while nothing else runs.
+   */
   readonly minTimerMs?: () => number;
 }
 
@@ -135,7 +138,7 @@ class SimulatedScheduler implements Scheduler {
   readonly #process: SimulatedProcess;
   readonly #shared: SharedDependencies;
   readonly #minTimerMs: (() => number) | undefined;
-  /** The callbacks that have become due during a block. */
+  /** The callbacks that became due while the event loop was blocked. */
   readonly #overdue = new Map<unknown, () => void>();
   #isBlocked = false;
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A router in front of simulated hosts: a stateful firewall, with or without address translation and published ports.
- * It is the strictest kind. Each pair of sockets gets a port of its own, which admits only the socket that was called.
+ * It is the strictest kind of NAT. Each pair of an inside and an outside socket gets its own port, which accepts
+ * datagrams only from that outside socket.
  */
 import type { SimulatedHost } from './simulated-host.ts';
 
-/** One end of a datagram's way. */
+/** The source or the target of a datagram. */
 export interface Place {
   readonly address: string;
   readonly port: number;
@@ -16,7 +17,7 @@ export interface RouterModel {
   readonly inside: readonly SimulatedHost[];
   /** The address that the outside sees. Without it the router only filters. */
   readonly address?: string | undefined;
-  /** The sockets that the outside may call, by their port at the router's address. */
+  /** The inside sockets that outside hosts may reach unasked, keyed by their port at the router's address. */
   readonly published?: ReadonlyMap<number, Place>;
   /** A flow is forgotten when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
   readonly timeoutNs?: number;
@@ -32,7 +33,7 @@ const DEFAULT_TIMEOUT_NS = 30e9;
 const FIRST_PORT = 20_000;
 const PORT_COUNT = 40_000;
 
-/** Add it to `routers` of the network. */
+/** A simulated router. To use it, add it to the `routers` of the network. */
 export class SimulatedRouter {
   readonly #model: RouterModel;
   readonly #byInner = new Map<string, Flow>();
@@ -56,7 +57,7 @@ export class SimulatedRouter {
     return this.#model.inside.some(({ addresses }) => addresses.includes(address));
   }
 
-  /** A datagram leaves. @returns its source as the outside sees it. */
+  /** Handles a datagram that leaves the inside network. @returns its source as the outside sees it. */
   leave(source: Place, target: Place, nowNs: number): Place {
     const flow =
       this.#live(this.#byInner.get(flowKey(source, target)), nowNs) ??
@@ -65,7 +66,11 @@ export class SimulatedRouter {
     return flow.outer;
   }
 
-  /** A datagram from the outside passes by. @returns its real target; undefined if it is dropped. */
+  /**
+   * Handles a datagram from the outside, which may be addressed to another network.
+   *
+   * @returns its real target; undefined if the router drops it.
+   */
   enter(source: Place, target: Place, nowNs: number): Place | undefined {
     if (target.address !== this.#address && !this.isInside(target.address)) {
       return target;

@@ -14,7 +14,8 @@ import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
 /**
- * As with real sockets, the next datagram overwrites it. The driver keeps a wrapper for each buffer that it has seen.
+ * The buffer in which all sockets deliver datagrams. As with real sockets, the next datagram overwrites it. Reusing one
+ * buffer also matters because the driver keeps a wrapper for each buffer that it has seen.
  */
 const receiveBuffer = new Uint8Array(64 * 1024);
 
@@ -39,7 +40,7 @@ interface SocketNetwork {
   send(socket: SimulatedSocket, content: Uint8Array, target: SocketAddress): number;
 }
 
-/** Bound by the world, filled by the network, polled by its process. */
+/** A simulated socket. The world binds it, the network delivers datagrams to it, and its process polls it. */
 export class SimulatedSocket implements DatagramSocket {
   readonly host: SimulatedHost;
   readonly options: DatagramOptions;
@@ -176,12 +177,19 @@ export class SimulatedSocket implements DatagramSocket {
     return true;
   }
 
-  /** No socket is bound to the target. Only a connected socket notices it, at its next send. */
+  /**
+   * Called when a sent datagram finds no socket at its target. Only a connected socket notices that, at its next send.
+   */
   onRefused(address: string, port: number): void {
     this.#isRefused ||= this.peer?.address === address && this.peer.port === port;
   }
 
-  /** A network with runs also joins datagrams, as the kernel does. @returns the bytes that the handler has taken. */
+  /**
+   * Joins waiting datagrams from one source, as the kernel does, and offers them to `onRun`. This happens only if the
+   * network's `runLimit` is above 1.
+   *
+   * @returns the bytes that the handler has taken.
+   */
   #offerRun(onRun: DatagramRunHandler, context: number): number {
     const { content: first, sourceAddress, sourcePort } = this.#waiting[0] as Received;
     let count = 0;

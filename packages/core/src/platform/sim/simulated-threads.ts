@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Threads of a simulated process. A registered function stands for the module of a thread and runs in the calling
+ * Threads of a simulated process. A registered function replaces the module of a thread, and runs in the calling
  * thread. Messages are copied, as between real threads, and delivered in virtual time.
  *
- * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each of them fall behind
- * the others, as if it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
+ * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each agent fall behind the
+ * other agents, as if it had its own thread. No simulation has another source of such interleavings (ADR 210).
  */
 
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../platform.ts';
@@ -12,16 +12,17 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-/** The share of the stages with work before which an agent begins to lag. */
+/** The probability that an agent begins to lag before a stage that has work. */
 const LAG_RATE = 0.08;
 /**
- * Most lags are one pass, which swaps the order of two agents. The others let a request and its answer overtake the
- * agent.
+ * The probability that a lag is long. Most lags last one pass, which swaps the order of two agents. A long lag lets a
+ * request and its answer overtake the agent.
  */
 const LONG_LAG_RATE = 0.25;
 const LONGEST_LAG_PASSES = 8;
 /**
- * Some simulations leave much time between passes. There a lag ends early, because it would otherwise cause timeouts.
+ * The longest lag in virtual time. Some simulations leave much time between passes, and there a lag of several passes
+ * would cause timeouts.
  */
 const LONGEST_LAG_NS = 20 * NS_PER_MS;
 
@@ -160,7 +161,7 @@ export class SimulatedLag implements Lag {
   }
 }
 
-/** Records how long agents have parked. */
+/** The threads API of a simulated process. It also records how long agents have parked. */
 export class SimulatedThreads implements Threads {
   /** False, as on a main thread, because all agents of a world share one thread. */
   readonly mayBlock = false;

@@ -5,11 +5,14 @@ import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
 export class SimulatedWakePipes implements WakePipes {
-  /** With Infinity, a lost wake-up is lost for good. Set it before the process sleeps for the first time. */
+  /**
+   * The interval of the sweep. With Infinity, no sweep makes up for a lost wake-up. Set it before the process sleeps
+   * for the first time.
+   */
   fallbackIntervalMs = 1000;
-  /** How often this process has written to a wake pipe: the system calls that a real one would have made. */
+  /** How often this process has written to a wake pipe. A real process would make a system call each time. */
   wakeCount = 0;
-  /** Whether its wake-ups get lost, as if it were killed just before each. */
+  /** Whether the wake-ups that this process sends get lost, as if the process were killed just before each. */
   losesRings = false;
   readonly wait = undefined;
   readonly #process: SimulatedProcess;

@@ -36,7 +36,10 @@ export interface SimulatedWorldOptions {
   readonly loopTurnNs?: number;
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
-  /** Whether no agent ever falls behind the others; default false. Only for tests that count passes or calls. */
+  /**
+   * Whether agents always run in a fixed order, without lags; default false. Use it only in tests that count passes or
+   * calls.
+   */
   readonly hasFixedOrder?: boolean;
 }
 
@@ -49,10 +52,10 @@ export interface SimulatedHostOptions {
   readonly clockSkewMs?: number;
 }
 
-/** Create one per test run. The same seed and the same calls give the same results. */
+/** A simulated world. Create one per test run. The same seed and the same calls give the same results. */
 export class SimulatedWorld {
   readonly seed: number;
-  /** For the test. The platforms have their own generator. */
+  /** The random generator for the test's own use. The platforms have a separate generator. */
   readonly random: SeededRandom;
   readonly network: SimulatedNetwork;
   readonly names: SimulatedNameService;
@@ -116,8 +119,8 @@ export class SimulatedWorld {
   }
 
   /**
-   * Gives a host new addresses, as a container gets them when it is created again. Its name follows. End its processes
-   * first.
+   * Gives a host new addresses, as happens when a container is created again. The host's name then resolves to the new
+   * addresses. End the host's processes first.
    */
   moveHost(hostName: string): void {
     const host = this.host(hostName);

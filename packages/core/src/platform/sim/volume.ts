@@ -6,19 +6,19 @@ import type { MemoryPool } from './memory.ts';
 export interface VolumeOptions {
   /** Mount point. */
   readonly root: string;
-  /** Bytes. */
+  /** The size of the file system in bytes. */
   readonly capacity: number;
   /** Whether all files are lost in a power failure, as for /dev/shm. */
   readonly isVolatile: boolean;
 }
 
-/** Tracks the used space. */
+/** A simulated file system, which tracks its used space. */
 export class Volume {
   readonly root: string;
   readonly isVolatile: boolean;
-  /** Bytes. Can be changed at any time, also to less than what is used. */
+  /** The size in bytes. It can be changed at any time, even to less than the used space. */
   capacity: number;
-  /** Bytes. */
+  /** The used space in bytes. */
   used = 0;
   readonly memory: MemoryPool | undefined;
 

@@ -10,8 +10,8 @@ import { AF_INET, type NativeSockets, SocketName } from '../native/native-socket
 import { NativeBlock } from './native-block.ts';
 import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';
 
-// Converts the source addresses of datagrams to text. There are only a few, so each text is created once: two records
-// are compared word by word, and only an unknown one is decoded.
+// Converts the source addresses of datagrams to text. There are only a few distinct addresses, so each text is created
+// once and cached. Address records are compared word by word, and only an unknown address is decoded.
 
 /** Maximum number of texts. When it is exceeded, all are removed. */
 const KNOWN_MAX = 4096;

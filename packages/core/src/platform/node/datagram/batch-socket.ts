@@ -41,9 +41,10 @@ export interface BatchDependencies {
 /** Maximum number of datagrams per call of `sendRun`. */
 const RUN_LIMIT = 64;
 /**
- * Applies if the kernel does not join datagrams. It charges more bytes to the receive buffer than they have (2,304 for
- * 1,408; 16,640 for 8 KiB), and releases a quarter of them late. A buffer of 128 KiB, which Linux doubles, then has
- * room for at least 85 datagrams of 1,408 bytes, which is less than the receiver window allows.
+ * The maximum number of bytes to send at once if the kernel does not join datagrams. The kernel then charges the
+ * receive buffer more than a datagram's length: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It also releases a quarter
+ * of those bytes late. A buffer of 128 KiB, which Linux doubles, is then only sure to hold 85 datagrams of 1,408 bytes.
+ * That is less than the receiver window allows, so bursts need this limit.
  */
 export const BURST_LENGTH = 64 * 1024;
 
@@ -175,7 +176,7 @@ export class BatchSocket implements DatagramSocket {
     }
   }
 
-  /** Sets the registers for a send. */
+  /** Stores the memory addresses of the content and of the target in `sendBatch.registers`, ready for a send. */
   #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
     const { addresses, targets, sendBatch } = this.#dependencies;
     addresses.locate(source, offset, length, sendBatch.registers, CONTENT);
@@ -197,7 +198,7 @@ export class BatchSocket implements DatagramSocket {
     return 0;
   }
 
-  /** Handles the error of one datagram. @returns 0 if it is temporary. */
+  /** Handles the error of one datagram. @returns 0 if the error is temporary. Other errors are thrown. */
   #onRefused(errno: number, length: number): number {
     if (!isTransient(errno)) {
       throwSystemCallError('send', errno, length);
@@ -206,9 +207,10 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /**
-   * Handles the error of the first of several datagrams. @returns whether to try again with fewer at a time.
+   * Handles the error of the first of several datagrams.
    *
-   * @param isPartial whether some were sent. Then the error is left to the next call.
+   * @param isPartial whether some datagrams were already sent. The error is then left for the next call to report.
+   * @returns whether to try again with fewer datagrams at a time.
    * @cold
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {

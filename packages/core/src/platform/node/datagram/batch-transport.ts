@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each
- * thread has its own. Its memory and its descriptor are released when the thread ends.
+ * thread has its own instance, whose memory and descriptor are released when the thread ends.
  */
 import { AeronError } from '@aeron/base/internal';
 import type {
@@ -74,7 +74,7 @@ export class BatchTransport implements Datagrams {
   };
 }
 
-/** For transports without offload. */
+/** Creates the objects that the sockets of a thread share, with offload switched off. */
 function createDependencies(native: NativeSockets): BatchDependencies {
   const names = new SocketNames(native, listInterfaces);
   return {
@@ -98,7 +98,10 @@ function unusable(kind: BatchTransportKind, reason: string, cause: unknown): Aer
 // but reject its use.
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
-/** At least two fit into one message. */
+/**
+ * The maximum length of a datagram that the kernel splits from a message. Splitting needs a message of at least two
+ * datagrams.
+ */
 const SEGMENT_LENGTH_MAX = 32768;
 /** Lengths of the test datagrams. */
 const LENGTHS = Int32Array.of(64, 64, 32);

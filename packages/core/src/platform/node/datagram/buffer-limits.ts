@@ -6,7 +6,10 @@ import type { SocketBufferLimits } from '../../platform.ts';
 const LENGTH_TRIED = 0x7fffffff;
 const UNKNOWN: SocketBufferLimits = { defaultReceive: 0, maxReceive: 0, defaultSend: 0, maxSend: 0 };
 
-/** The length that the operating system reports. Linux reports twice the requested length. */
+/**
+ * Returns the default and maximum buffer lengths, as the operating system reports them. Linux reports twice the
+ * requested length.
+ */
 export function probeBufferLimits(): Promise<SocketBufferLimits> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4');
@@ -37,8 +40,8 @@ function measure(socket: Socket): SocketBufferLimits {
 }
 
 /**
- * Linux accepts any length and limits it. BSD systems reject lengths that are too large, so the largest accepted one is
- * searched.
+ * Finds the largest buffer length that the system grants. Linux accepts any length and caps it. BSD systems reject
+ * lengths that are too large, so this function does a binary search.
  */
 function largest(set: (length: number) => void, get: () => number): number {
   let low = 1;

@@ -13,13 +13,16 @@ import { probeBufferLimits } from './buffer-limits.ts';
 import { type DgramLimits, DgramSocket } from './dgram-socket.ts';
 import { listInterfaces } from './interfaces.ts';
 
-/** In the order in which `auto` tries them. */
+/** The names of the datagram transports, in the order in which `auto` tries them. */
 export const DATAGRAM_TRANSPORTS = ['offload', 'batch', 'dgram'] as const;
 
 export type DatagramTransportName = (typeof DATAGRAM_TRANSPORTS)[number];
 
 export interface ChooseTransportOptions extends BatchTransportOptions {
-  /** `auto` (default) selects the best one. The others select one transport, and fail if it can't be used. */
+  /**
+   * The transport to use. `auto` (default) selects the best available transport. Any other value selects that
+   * transport, and fails if it can't be used.
+   */
   readonly transport?: 'auto' | DatagramTransportName;
   /** Limits for the sockets of dgram. */
   readonly limits?: Partial<DgramLimits>;
@@ -51,7 +54,7 @@ export function chooseTransport(options: ChooseTransportOptions = {}): Datagrams
 const DEFAULT_LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiveCountMax: 4096, sendCountMax: 256 };
 
 /**
- * Works on every platform, if the event loop of this thread turns.
+ * The transport over node:dgram. It works on every platform, as long as the event loop of this thread keeps running.
  *
  * @source aeron-driver/UdpChannelTransport
  */

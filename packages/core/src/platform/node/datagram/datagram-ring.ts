@@ -98,7 +98,8 @@ export class DatagramRing {
     const lastIndex = (this.#tail - 1) & this.#mask;
     const hasWrapped = (this.#offsets[lastIndex] as number) < readOffset;
     if (hasWrapped) {
-      // Never up to the offset of the oldest datagram: if both were equal, a full ring would look like an empty one.
+      // The write offset must stay below the offset of the oldest datagram. If both were equal, a full ring would look
+      // empty.
       return this.#writeOffset + length < readOffset ? this.#writeOffset : -1;
     }
     if (this.#writeOffset + length <= this.#bytes.length) {

@@ -33,16 +33,16 @@ const PORT_TRIES = 4; // another process can take the port before it is bound
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
- * On Windows, Node stops reading a socket for good after most errors. A connected socket gets one whenever its peer
- * does not listen yet. So there the socket stays unconnected: it names its target in each send, and drops the datagrams
- * of others.
+ * Whether sockets are really connected, which is not done on Windows. There, Node stops reading a socket for good after
+ * most errors, and a connected socket gets an error whenever its peer is not listening yet. So on Windows the socket
+ * names its target in each send, and drops datagrams from other senders itself.
  */
 const CAN_CONNECT = process.platform !== 'win32';
 
 type LookupCallback = (error: Error | null, address: string, family: number) => void;
 
 /**
- * `DatagramSocket` describes its states.
+ * A socket over node:dgram. See `DatagramSocket` for its states.
  *
  * @source aeron-driver/UdpChannelTransport
  */
@@ -64,7 +64,10 @@ export class DgramSocket implements DatagramSocket {
   readonly #payloadLengthMax: number;
   #target: SocketAddress | undefined;
   #isConnected = false;
-  /** In place of a connection: the target, with its address written as dgram reports sources. */
+  /**
+   * The only accepted sender, where the socket can't really connect. Its address is in the form in which dgram reports
+   * sources.
+   */
   #peer: SocketAddress | undefined = undefined;
   #lateError: Error | undefined = undefined;
   #isRefused = false;
@@ -347,7 +350,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
 
-/** An IPv6 address can be written in several ways. */
+/** Normalises an address to the form in which dgram reports sources. An IPv6 address can be written in several ways. */
 function asReported(target: SocketAddress): SocketAddress {
   if (target.family === 'IPv4') {
     return target;

@@ -12,8 +12,8 @@ export function listInterfaces(): readonly NetworkInterface[] {
   const found: NetworkInterface[] = [];
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const flags = readSysfs(name, 'flags');
-    // The scope of a link-local address is the index. It is also right in a network namespace that sees the sysfs of
-    // another one.
+    // The scope id of a link-local address is the interface's index. It is preferred to sysfs, because a network
+    // namespace may see the sysfs of another namespace.
     const index = addresses?.find(({ scopeid }) => scopeid)?.scopeid ?? readSysfs(name, 'ifindex') ?? 0;
     for (const { address, cidr, family, internal } of addresses ?? []) {
       found.push({
@@ -30,7 +30,12 @@ export function listInterfaces(): readonly NetworkInterface[] {
   return found;
 }
 
-/** Given a missing interface, IPv6 calls of Node use the default one. @throws Error ENODEV. */
+/**
+ * Checks that an interface exists, because Node's IPv6 calls silently use the default interface in place of a missing
+ * one.
+ *
+ * @throws Error ENODEV.
+ */
 export function requireInterface(name: string | undefined): void {
   if (name !== undefined && networkInterfaces()[name] === undefined) {
     throw Object.assign(new Error(`ENODEV: no such interface: ${name}`), { code: 'ENODEV' });

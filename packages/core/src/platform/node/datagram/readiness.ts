@@ -12,7 +12,7 @@ import { NativeBlock } from './native-block.ts';
 
 /** EPOLL_CLOEXEC */
 const CLOSE_ON_EXEC = 0x80000;
-/** `struct pollfd`, `struct timespec` and `struct epoll_event`. */
+/** Offsets in the native block, which holds a `struct pollfd`, a `struct timespec` and a `struct epoll_event`. */
 const POLL_DESCRIPTOR = 0;
 const POLL_EVENTS = 4;
 const TIMEOUT = 8;
@@ -23,18 +23,21 @@ const TIMEOUT_LENGTH = 16;
 /** `struct epoll_event` is packed on x64 only. */
 const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA + 8;
-/** If more sockets are ready, the kernel reports them in turns. */
+/** The maximum number of sockets that one scan reports. If more are ready, the kernel reports them in turns. */
 const EVENTS_PER_SCAN = 1024;
 /** Up to this number of sockets, reading each of them costs no more than a scan. */
 const FEW_SOCKETS = 3;
 const SLOW_YIELD_MS = 1.5;
 const YIELD_PAUSE_MS = 200;
-/** Keeps the number of a scan a small integer for V8. */
+/** Scan numbers wrap around at this mask, so that V8 can store them as small integers. */
 const SCAN_MASK = 0x3fffffff;
 
 const { floor } = Math;
 
-/** The last scan that a socket has used, and the last one that found a datagram at it. */
+/**
+ * The state of one watched socket. `usedScan` is the last scan whose result the socket has used. `readyScan` is the
+ * last scan that found a datagram at the socket.
+ */
 export interface Watch {
   usedScan: number;
   readyScan: number;
@@ -42,13 +45,13 @@ export interface Watch {
 }
 
 export class Readiness {
-  /** Set by a wait that has found no datagram. It saves the next scan. */
+  /** Set by a wait that has found no datagram, so that the next scan can be skipped. */
   isQuiet = false;
   readonly #native: NativeSockets;
   readonly #block: NativeBlock;
   readonly #timeout: Uint8Array;
   readonly #events: NativeBlock;
-  /** By descriptor. */
+  /** The watched sockets, by descriptor. */
   readonly #watches = new Map<number, Watch>();
   #epoll: number;
   #scan = 0;
@@ -81,15 +84,15 @@ export class Readiness {
     return watch;
   }
 
-  /** For a closed socket. The kernel has removed it already. @cold */
+  /** Stops watching a closed socket. The kernel has already removed it from the epoll set. @cold */
   forget(descriptor: number): void {
     this.#watches.delete(descriptor);
   }
 
   /**
-   * Whether reading the socket can be skipped. One system call scans all sockets, and each may use the result once.
-   * So it can be one duty cycle old. That is safe only in a thread that sleeps in `wait`, because a datagram that was
-   * missed ends the sleep at once.
+   * Whether reading the socket can be skipped. One system call scans all sockets, and each socket may use that result
+   * once, so the result can be one duty cycle old. This is safe only in a thread that sleeps in `wait`, because a
+   * missed datagram ends that sleep at once.
    */
   isEmpty(watch: Watch): boolean {
     if (this.#isScanned || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
@@ -102,7 +105,7 @@ export class Readiness {
     return watch.readyScan !== this.#scan;
   }
 
-  /** Tells each socket that has a datagram. */
+  /** Calls `onReadable` for each socket that has a datagram. */
   readonly scan = (): void => {
     this.#isScanned = true;
     if (this.isQuiet) {
@@ -112,7 +115,11 @@ export class Readiness {
     }
   };
 
-  /** Call it before each sleep. @returns a descriptor that is readable while a socket is; -1 without sockets. */
+  /**
+   * Call it before each sleep.
+   *
+   * @returns a descriptor that is readable while any socket is readable; -1 if there are no sockets.
+   */
   prepareWait(): number {
     this.#hasWaited = true;
     this.#isScanOld = true;
@@ -141,8 +148,9 @@ export class Readiness {
   }
 
   /**
-   * On a machine with too few cores, the thread that has the next datagram may be waiting for this core. But a thread
-   * that spins keeps the core for its whole time slice. After such a yield there are no others for a while.
+   * Yields the processor. On a machine with too few cores, the thread that will send the next datagram may be waiting
+   * for this core. But the core may go to a spinning thread instead, which keeps it for a whole time slice. So after a
+   * slow yield, this method does not yield again for a while.
    */
   #yield(): void {
     const startMs = performance.now();

@@ -26,7 +26,7 @@ import { NativeBlock } from './native-block.ts';
 const RECEIVE_BATCH_MAX = 16;
 /** Maximum length of a message: one datagram, or several that the kernel has joined. */
 const CONTENT_LENGTH = 65536;
-/** Offset in the block of the headers. */
+/** The offset at which the iovecs start, in the native block that holds the message headers. */
 const IOVECS = RECEIVE_BATCH_MAX * MessageHeader.LENGTH;
 
 const { min } = Math;
@@ -68,7 +68,8 @@ export class ReceiveBatch {
     const headers = this.#headers;
     const wanted = min(limit, RECEIVE_BATCH_MAX);
     const count = this.#native.recvmmsg(descriptor, headers.bytes, wanted, RECEIVE_FLAGS, null);
-    // Before the first delivery: a handler that throws must not leave headers that are not ready for the next call.
+    // All headers are reset before the first delivery, so that they are ready for the next call even if a handler
+    // throws.
     for (let i = 0; i < count; i++) {
       const header = i * MessageHeader.LENGTH;
       const hasControl = headers.view.getInt32(header + MessageHeader.CONTROL_LENGTH, true) > 0;
@@ -100,7 +101,10 @@ export class ReceiveBatch {
     return bytesReceived;
   }
 
-  /** Returns the length of the datagrams that the kernel has joined (the last one can be shorter); 0 if it has not. */
+  /**
+   * Returns the length of each datagram in a message that the kernel has joined, or 0 if the message is not joined. The
+   * last datagram can be shorter.
+   */
   #segmentLengthAt(control: number): number {
     const controls = this.#controls;
     const isSegmentLength =
@@ -109,7 +113,10 @@ export class ReceiveBatch {
     return isSegmentLength ? controls.getInt32(control + ControlMessage.VALUE) : 0;
   }
 
-  /** The kernel reads the available length where it wrote the used length before. */
+  /**
+   * Resets the length fields of a header for the next call. The kernel reads the available lengths from these fields,
+   * and overwrites them with the used lengths.
+   */
   #makeReady(header: number): void {
     this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, SocketName.LENGTH, true);
     this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, ControlMessage.LENGTH, true);

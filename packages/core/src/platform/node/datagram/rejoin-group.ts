@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rule of `DatagramSocket.rejoin`, which all transports share. */
+/** The logic of `DatagramSocket.rejoin`, which all transports share. */
 
 /** The system calls for one socket. Each throws an Error with `code`. */
 export interface MulticastCalls {
@@ -10,8 +10,10 @@ export interface MulticastCalls {
 }
 
 /**
- * Joining twice is refused, with EADDRINUSE or, on Windows, EADDRNOTAVAIL. That tells whether the membership has
- * survived.
+ * Selects the interface again, and tries to join the group. If the socket is still a member, the system refuses the
+ * join with EADDRINUSE, or with EADDRNOTAVAIL on Windows.
+ *
+ * @returns whether the socket had to join again.
  */
 export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
   try {
@@ -33,7 +35,10 @@ export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
   }
 }
 
-/** Linux keeps the membership on a deleted interface, and allows a socket only 20 of them. */
+/**
+ * Leaves the group, and ignores errors. Linux keeps a membership even after its interface was deleted, and allows only
+ * 20 memberships per socket.
+ */
 function forgetMembership(leave: () => void): void {
   try {
     leave();

@@ -31,16 +31,22 @@ const MESSAGE_LENGTH_MAX = 65507;
 /** CMSG_LEN of a 16-bit value. */
 const SEGMENT_CONTROL_LENGTH = ControlMessage.VALUE + 2;
 
-/** Registers: the address of the next datagram, and that of the target's name. */
+/**
+ * Indexes in `SendBatch.registers`. CONTENT holds the memory address of the next datagram, and TARGET holds the memory
+ * address of the target's `sockaddr` record.
+ */
 export const CONTENT = 0;
 export const TARGET = 1;
 
 export class SendBatch {
-  /** Addresses are kept here, because they would be allocated as results and fields. */
+  /**
+   * Memory addresses for the next send. They are kept in a typed array, because V8 would allocate such large numbers as
+   * results or fields.
+   */
   readonly registers: Float64Array;
-  /** Length of the target's name; 0 for a connected socket. */
+  /** The length of the target's `sockaddr` record; 0 for a connected socket. */
   nameLength = 0;
-  /** Result: number of datagrams in the first message that was not sent. */
+  /** Set by `send`: the number of datagrams in the first message that was not sent. */
   refusedCount = 0;
   readonly #native: NativeSockets;
   readonly #headers: NativeBlock;
@@ -76,9 +82,9 @@ export class SendBatch {
   }
 
   /**
-   * Sends the datagrams at the address in the register, and advances it.
+   * Sends the datagrams that start at the address in `registers[CONTENT]`, and advances that address.
    *
-   * @param lengths of the datagrams. Those from `from` to before `to` are sent.
+   * @param lengths the lengths of the datagrams. The datagrams from index `from` to before index `to` are sent.
    * @param segmentLengthMax maximum length of datagrams that the kernel splits; 0 if it can't.
    * @returns number of datagrams sent; 0 if it failed, see `errno`.
    */
@@ -137,8 +143,8 @@ export class SendBatch {
 }
 
 /**
- * Returns how many datagrams from `from` on fit into one message: those of the same length, and a shorter one after
- * them.
+ * Returns how many datagrams, starting at index `from`, fit into one message. A message holds datagrams of the same
+ * length, and may end with one shorter datagram.
  */
 export function messageCountAt(lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
   const segmentLength = lengths[from] as number;

@@ -8,7 +8,7 @@ import type { NativeBlock } from './native-block.ts';
 /** At least INET6_ADDRSTRLEN. */
 export const ADDRESS_TEXT_LENGTH = 64;
 
-/** Used if an address has a scope. */
+/** Lists the network interfaces. They are needed to convert the scope of an IPv6 address between name and index. */
 export type ListInterfaces = () => readonly Pick<NetworkInterface, 'name' | 'index' | 'address'>[];
 
 export class SocketNames {

@@ -53,7 +53,7 @@ export class SocketOpener {
     }
   }
 
-  /** Connects the socket, also again. Its own address and port stay the same. */
+  /** Connects or reconnects the socket. Its own address and port stay the same. */
   connect(descriptor: number, target: SocketAddress): void {
     this.#withName(descriptor, 'connect', target);
   }
@@ -104,8 +104,8 @@ export class SocketOpener {
     if (isCoalescing) {
       this.trySetUdpOption(descriptor, linux.UDP_GRO, 1);
     }
-    // Otherwise a socket on the wildcard address would receive datagrams of all groups that any socket of this machine
-    // has joined. Kernels before 4.20 do not have this option for IPv6.
+    // Switches MULTICAST_ALL off. Otherwise a socket on the wildcard address would receive the datagrams of all groups
+    // that any socket of this machine has joined. Kernels before 4.20 do not have this option for IPv6.
     this.#scratch.putInt32(0, 0);
     const [level, option] =
       bind.family === 'IPv6'

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Temporary errors of a socket, and errors caused by the peer. The datagram counts as not sent. Does not include an
- * unreachable network: sending is tried again then, too, but the error is reported.
+ * The codes of temporary socket errors, and of errors caused by the peer. After such an error, the datagram counts as
+ * not sent. An unreachable network is not in this set: the send is retried as well, but that error is reported.
  */
 import * as os from 'node:os';
 
@@ -22,7 +22,7 @@ const NUMBERS: ReadonlySet<number> = new Set(
     .map(([, number]) => number),
 );
 
-/** The same by error number of the C library. */
+/** Whether an error number of the C library stands for one of the `TRANSIENT_CODES`. */
 export function isTransient(errno: number): boolean {
   return NUMBERS.has(errno);
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets many long mappings share one ArrayBuffer. V8 takes each new ArrayBuffer for allocated memory, and answers each
- * 64 MiB with a full garbage collection. With one for each log, 1,000 streams would cost 1,000 collections of a growing
- * heap. See ADR 189.
+ * Lets many long mappings share one ArrayBuffer, which is called an arena. V8 counts each new ArrayBuffer as allocated
+ * memory, and runs a full garbage collection for every 64 MiB. With one ArrayBuffer per log, 1,000 streams would cause
+ * 1,000 collections of a growing heap. See ADR 189.
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,12 +10,12 @@ import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadEnd } from '../native/thread-end.ts';
 
-/** Offsets in an arena stay 32-bit integers. */
+/** The length of an arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 const MIN_LENGTH = 8 * 1024 * 1024;
 /** The first long mappings of a thread get their own ArrayBuffer, so most programs never reserve an arena. */
 const SINGLE_COUNT = 16;
-/** A multiple of all page sizes, also of those of hugetlbfs. */
+/** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
 
 /** Reserved addresses, and the ArrayBuffer that covers them. */
@@ -25,11 +25,12 @@ export interface Slot {
   readonly memoryOffset: number;
 }
 
-// Views refer to their ArrayBuffer. Once that was collected, no view of the pages is left.
+// Unmaps memory after its ArrayBuffer was garbage collected. That is safe, because every view refers to its
+// ArrayBuffer, so no view can be left.
 const collected = new FinalizationRegistry<() => void>((unmap) => unmap());
 
 let singleCount = 0;
-/** The free rest of the newest arena. A slot is never used again, because old views of it may be left. */
+/** The unused rest of the newest arena. A slot is never reused, because old views of it may still exist. */
 let free: Slot | undefined;
 
 /** Unmaps the addresses when `memory` was collected or the thread ends. @returns a function that does so now. */
@@ -39,7 +40,8 @@ export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bi
   return cancelling(unmap);
 }
 
-// These two are functions of their own, because their closures must not refer to the memory.
+// `unmapperOf` and `cancelling` are separate functions, so that their closures do not capture the ArrayBuffer. That
+// would keep it from being collected.
 function unmapperOf(native: NativeMemory, address: bigint, length: number): () => void {
   return unmapAtThreadEnd(address, length) ?? (() => void native.unmap(address, length));
 }
@@ -52,8 +54,8 @@ function cancelling(unmap: () => void): () => void {
 }
 
 /**
- * Puts all further long mappings of this thread into arenas. The first of them then pays for the collection, and not
- * those that an election needs. See ADR 288.
+ * Puts all further long mappings of this thread into arenas. The full garbage collection then happens at the first long
+ * mapping, and not later when an election maps new logs. See ADR 288.
  */
 export function preferArenas(): void {
   if (!areAddressesScarce((path) => readFileSync(path, 'latin1'))) {
@@ -62,8 +64,8 @@ export function preferArenas(): void {
 }
 
 /**
- * Under `ulimit -v`, an arena takes addresses that the heap may need later. With strict overcommit, its released slots
- * count as memory.
+ * Whether address space is limited, which makes arenas costly. Under `ulimit -v`, an arena takes addresses that the
+ * heap may need later. With strict overcommit, the released slots of an arena count as used memory.
  */
 export function areAddressesScarce(read: (path: string) => string): boolean {
   try {

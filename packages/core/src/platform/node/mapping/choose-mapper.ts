@@ -49,7 +49,7 @@ function firstLine(error: Error): string {
   return error.message.split('\n', 1)[0] ?? '';
 }
 
-/** Uses mmap-io for ranges below its limit, and koffi for the others and for those that belong in an arena. */
+/** Uses mmap-io for ranges below its limit. Uses koffi for all other ranges, and for ranges that belong in an arena. */
 class FallbackMapper implements FileMapper {
   readonly name: string;
   readonly #small: FileMapper;

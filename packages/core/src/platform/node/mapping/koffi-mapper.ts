@@ -3,8 +3,9 @@
  * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all
  * threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which
- * can't, and in an arena, empty pages take its place until the garbage collector finds that no view is left.
+ * `unmap` releases the file at once. If the runtime can detach the views, the memory is unmapped. Node 20 can't detach
+ * views, and a mapping in an arena can't be detached either. In those cases, empty pages replace the file's pages until
+ * the garbage collector finds that no view is left.
  */
 
 import { AeronError } from '@aeron/base/internal';
@@ -30,9 +31,9 @@ interface Region {
 export class KoffiMapper implements FileMapper {
   readonly name = 'koffi';
   readonly #native: NativeMemory;
+  readonly #access: FileAccess | undefined;
 
-  /** @throws AeronError MAPPING if koffi can't be loaded. */ readonly #access: FileAccess | undefined;
-
+  /** @throws AeronError MAPPING if koffi can't be loaded. */
   constructor(access?: FileAccess) {
     this.#access = access;
     const native = nativeMemory();
@@ -76,7 +77,7 @@ export class KoffiMapper implements FileMapper {
 class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
-  /** Undefined in an arena, which is unmapped as a whole. */
+  /** Unmaps the memory. It is undefined for a mapping in an arena, because an arena is unmapped as a whole. */
   readonly #unmapMemory: (() => void) | undefined;
   #memoryOffset: number;
   #memory: ArrayBuffer;

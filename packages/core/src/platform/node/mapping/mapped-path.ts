@@ -62,8 +62,8 @@ export function withNewFile<T>(
 }
 
 /**
- * Completes the sync of a mapping. On macOS and Windows that sync leaves the pages in the cache of the drive. Node's
- * sync of the file empties it, by F_FULLFSYNC and FlushFileBuffers.
+ * Flushes the drive's cache after a mapping was synced. On macOS and Windows, syncing a mapping leaves the pages in
+ * that cache. Node's sync of the file flushes it, with F_FULLFSYNC or FlushFileBuffers.
  */
 export function flushDrive(path: string): void {
   if (process.platform === 'linux') {

@@ -15,8 +15,9 @@ import { countSingle } from './arenas.ts';
 import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
- * The package removes `sync` from its native add-on when it is loaded. If it is loaded again in the same process, as
- * test runners do, it has none. So the first one is kept with the add-on, of which there is only one.
+ * The key under which the package's `sync` function is saved on its native add-on. Loading the package removes `sync`
+ * from the add-on, and a process has only one add-on. Without the saved function, a second load in the same process, as
+ * in test runners, would have no working `sync`.
  */
 const FIRST_SYNC = Symbol.for('aeron.mmap-io.sync');
 
@@ -59,7 +60,7 @@ export function loadMmapIo(module = 'mmap-io'): MmapIo | Error {
 }
 
 /**
- * See the file header for its limits.
+ * Maps files with mmap-io. See the top of this file for its limits.
  *
  * @source agrona/IoUtil
  */
@@ -153,8 +154,8 @@ class MmapIoMappedFile implements MappedFile {
   }
 
   /**
-   * The package unmaps a Buffer when it is detached or collected. On Node 20, which can't detach it, koffi releases the
-   * file at once.
+   * Unmaps the file by detaching its Buffer: mmap-io unmaps a Buffer when it is detached or collected. Node 20 can't
+   * detach a Buffer, so there the file is released at once through koffi.
    */
   unmap(): void {
     const buffer = this.#buffer;

@@ -38,6 +38,6 @@ function restoreLength(descriptor: number, length: number): void {
   try {
     fs.ftruncateSync(descriptor, length);
   } catch {
-    // The caller gets the first error, which says more.
+    // This error is ignored. The caller gets the error of the reservation, which is more informative.
   }
 }

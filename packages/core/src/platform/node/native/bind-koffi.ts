@@ -5,7 +5,7 @@ import { installedUrl, unlinkedPackage } from './installed-file.ts';
 /**
  * Binds functions of the C library with koffi.
  *
- * @param bind creates the functions. Type koffi as far as you use it.
+ * @param bind creates the functions. Its parameter type needs to declare only the parts of koffi that it uses.
  * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such
  * function.
  */
@@ -22,8 +22,9 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 }
 
 /**
- * A traced deployment has only the package with the binary, which has all functions of koffi. The package `koffi`
- * merely chooses the binary, with code that makes @vercel/nft fail in a project of pnpm (ADR 247).
+ * Loads `koffi`, or else the package with koffi's binary for this platform, which has all its functions. A deployment
+ * that a file tracer has built contains only the binary's package. The package `koffi` merely chooses the binary, and
+ * its code makes @vercel/nft fail in a pnpm project (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');
@@ -51,8 +52,8 @@ export function boundOnce<Bound extends object>(load: () => Bound): () => Bound 
 }
 
 /**
- * For a worker thread, before it reports that it is ready. From then on the process can exit, which ends the thread
- * wherever it is. koffi aborts the process if that happens while it binds a function.
+ * Binds all native functions now. A worker thread calls this before it reports that it is ready. After that report, the
+ * process may exit and end the thread at any point. koffi aborts the process if that happens while it binds a function.
  */
 export function bindAllNow(): void {
   for (const get of bindings) {
@@ -68,10 +69,11 @@ export type OptionalModule =
   | { readonly module?: undefined; readonly error: Error };
 
 /**
- * File tracers can't follow this call. `tools/build/traced-files.ts` names the native modules for them.
+ * Loads a module, and returns the error instead of throwing it. File tracers can't follow this dynamic load, so
+ * `tools/build/traced-files.ts` lists the native modules for them.
  *
  * @param name package name or absolute path.
- * @param from `import.meta.url` of the module that depends on the package; default: this one.
+ * @param from `import.meta.url` of the module that depends on the package; default: this module.
  */
 export function loadOptionalModule(name: string, from: string | undefined = import.meta.url): OptionalModule {
   try {

@@ -7,13 +7,13 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { AeronError } from '@aeron/base/internal';
 
-/** Who may read and write new files. Where it is undefined, their directory decides: see `modesFor`. */
+/** Who may read and write new files. If no FileAccess is given, the parent directory decides: see `modesFor`. */
 export type FileAccess = 'owner' | 'group' | 'umask';
 
 interface Modes {
   readonly file: number;
   readonly directory: number;
-  /** Whether the modes also get the bits that the umask takes away. */
+  /** Whether the modes are applied in full, including the bits that the umask would remove. */
   readonly ignoresUmask: boolean;
 }
 
@@ -27,11 +27,14 @@ const MODES: Readonly<Record<FileAccess, Modes>> = {
 const SHARED_DIRECTORY_BITS = 0o2070;
 const GROUP_WRITES = 0o020;
 const ALL_WRITE = 0o002;
-/** As in Linux. Beyond that, the operating system refuses the path. */
+/** The maximum number of symbolic links in a path, as in Linux. The operating system refuses a path with more. */
 const LINKS_MAX = 40;
 const { O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = fs.constants;
 
-/** Tools have no setting. Their files are private, except in a directory that was made for a group. */
+/**
+ * Returns the modes for a new file or directory. `access` is undefined in tools, which have no such setting. Their
+ * files are private, except in a directory that was made for a group.
+ */
 export function modesFor(name: string, access: FileAccess | undefined): Modes {
   if (access !== undefined) {
     return MODES[access];
@@ -41,13 +44,14 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
 }
 
 /**
- * An existing file keeps its mode.
+ * Opens a file for writing, and creates it if the flags say so. An existing file keeps its mode.
  *
  * @returns the descriptor.
  * @throws AeronError FILE_ACCESS for a link that is not trusted.
  */
 export function openForWriting(name: string, flags: number, access?: FileAccess): number {
-  // Each commit of a cluster opens a file that exists. The error of a failed attempt would cost more than the rest.
+  // Checks whether the file exists before trying to create it. Each commit of a cluster opens an existing file, and the
+  // error from a failed creation would cost more than the rest of this function.
   if ((flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || !fs.existsSync(name))) {
     try {
       return createFile(name, flags, modesFor(name, access));
@@ -88,8 +92,9 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
 }
 
 /**
- * Below a directory such as /dev/shm, anybody can put a link where a path is going to lead. Linux refuses such links,
- * too, but only if it is set up for that, and not in `realpath`.
+ * Refuses a path that leads through a symbolic link that an attacker may have placed. Below a directory such as
+ * /dev/shm, any user can put a link at a path that we are going to use. Linux refuses such links too, but only if it is
+ * configured to, and not in `realpath`.
  *
  * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
  * can write.
@@ -117,7 +122,7 @@ export function refuseForeignLinks(absolute: string, linkCount = 0): void {
   }
 }
 
-/** Whether it belongs to neither this user nor root. */
+/** Whether a file belongs to neither this user nor root. */
 export function isOfOtherUser({ uid }: fs.Stats): boolean {
   return uid !== 0 && uid !== (process.geteuid?.() ?? uid);
 }
@@ -126,7 +131,7 @@ function visibleStats(name: string): fs.Stats | undefined {
   try {
     return fs.lstatSync(name, { throwIfNoEntry: false });
   } catch {
-    return undefined; // the path leads no further, and the call that uses it says why
+    return undefined; // The path can't be followed further. The later call that uses the path reports why.
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the installed file of a module, also when a bundler has copied its code. Native modules and the scripts of
- * threads lie there. See ADR 247.
+ * Finds the installed file of a module, even when a bundler has copied its code elsewhere. Native modules and the
+ * scripts of threads are found relative to that file. See ADR 247.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
@@ -17,17 +17,18 @@ export function installedUrl(moduleUrl: string | undefined): string {
   if (moduleUrl === undefined) {
     return pathToFileURL(__filename).href;
   }
-  // An ES module has no `__filename`, and the one of Turbopack names no file.
+  // An ES module has no `__filename`, and Turbopack sets `__filename` to a path that does not exist.
   const isFile = typeof __filename === 'string' && isAbsolute(__filename) && existsSync(__filename);
   const runningUrl = isFile ? pathToFileURL(__filename).href : import.meta.url;
   return runningUrl === import.meta.url ? moduleUrl : movedUrl(moduleUrl, runningUrl, (url) => existsSync(url));
 }
 
 /**
- * webpack writes the URL that a module had during the build into the bundle. A deployment moves the bundle and
- * `node_modules` together, so the module's folder is looked for above the bundle, as Node looks for a package.
+ * Finds a module after its deployment was moved. webpack writes the module's URL at build time into the bundle. A
+ * deployment moves the bundle and `node_modules` together, so this function searches the directories above the bundle,
+ * as Node does for a package.
  *
- * @returns `builtUrl` if the folder is not there.
+ * @returns the module's current URL, or `builtUrl` if its folder is not found.
  */
 export function movedUrl(builtUrl: string, bundleUrl: string, exists: (folder: URL) => boolean): string {
   const start = builtUrl.indexOf(INSTALLED);
@@ -45,16 +46,16 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (folder: U
   }
 }
 
-// From a project of pnpm, Turbopack copies the packages that we name, but not the links between them.
+// In a pnpm project, Turbopack copies the packages that we name, but not the symbolic links between them.
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/** @returns whether the module of one of our packages can import the others. */
+/** @returns whether our package that contains this module can import our other packages. */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }
 
-/** @returns the folder of a package in the store of pnpm that also holds this module, if there is one. */
+/** Looks for a package in the pnpm store that holds this module. @returns the package's folder, or undefined. */
 export function unlinkedPackage(name: string, moduleUrl: string): string | undefined {
   const start = moduleUrl.indexOf(PNPM_STORE);
   const store = start < 0 ? undefined : fileURLToPath(moduleUrl.slice(0, start + PNPM_STORE.length));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The addresses of the memory that callers send from. Each view is looked up once. An address is used only during the
- * call that passed the view, and only within the present length of the view: a view of unmapped memory is empty, so it
- * is never read.
+ * Caches the native addresses of the views that callers send from, so that each view is looked up once. An address is
+ * used only during the call that passed the view, and only within the view's current length. Unmapped memory is
+ * therefore never read, because its views are empty.
  *
  * @hot
  */
@@ -10,7 +10,7 @@ import type { NativeSockets } from './native-sockets.ts';
 
 export class MemoryAddresses {
   readonly #native: Pick<NativeSockets, 'addressOf'>;
-  /** Weak, so that it does not keep memory mapped. */
+  /** The address of each view. The map is weak, so that it does not keep memory mapped. */
   readonly #known: WeakMap<Uint8Array, number>;
 
   constructor(native: Pick<NativeSockets, 'addressOf'>) {

@@ -14,7 +14,10 @@ export interface NativeMemory {
     offset: number,
     at?: bigint,
   ): bigint | undefined;
-  /** Takes addresses that can't be accessed, and no memory. Absent or undefined where that is not possible. */
+  /**
+   * Reserves a range of addresses that can't be accessed and that uses no memory. Where that is not possible, the
+   * method is absent or returns undefined.
+   */
   reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**

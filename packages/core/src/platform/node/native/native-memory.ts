@@ -42,7 +42,7 @@ interface Koffi {
 /** @returns the functions, or the reason why they can't be used on this machine. */
 export const nativeMemory = boundOnce(load);
 
-/** Length of a memory page in bytes. The usual length on this platform if the C library can't be called. */
+/** The length of a memory page in bytes. If the C library can't be called, this is the platform's usual length. */
 export function pageSize(): number {
   const native = nativeMemory();
   return native instanceof Error ? FALLBACK_PAGE_SIZE : native.pageSize();
@@ -58,7 +58,8 @@ function load(): NativeMemory | Error {
 
 function bind(koffi: Koffi): NativeMemory {
   const library = koffi.load(null);
-  // On 32-bit machines, the plain names have 32-bit offsets. On 64-bit machines both are the same.
+  // Prefers the symbol with the suffix `64`, because the one without it has 32-bit offsets on 32-bit machines. On
+  // 64-bit machines, both are the same.
   const find = (result: string, name: string, parameters: string): Call | undefined => {
     for (const symbol of [`${name}64`, name]) {
       try {

@@ -65,7 +65,7 @@ function load(): NativeSockets | Error {
   return bindKoffi(bind);
 }
 
-/** Lets a new descriptor end with its thread, as those of Node do. */
+/** Registers a new descriptor to be closed when its thread ends, as Node does with its own descriptors. */
 function owned(descriptor: number): number {
   if (descriptor >= 0) {
     closeAtThreadEnd(descriptor);
@@ -99,7 +99,7 @@ function bind(koffi: Koffi): NativeSockets {
     ppoll: call('int ppoll(void *, size_t, void *, void *)'),
     inetPton: call('int inet_pton(int, const char *, uintptr_t)'),
     inetNtop: call('const char *inet_ntop(int, uintptr_t, uintptr_t, uint32_t)'),
-    // Sets no bytes, and returns the address of its argument.
+    // `memset` with length 0 writes nothing, and returns the address of its argument.
     addressOf: call('uintptr_t memset(void *, int, size_t)'),
     errno: () => koffi.errno(),
   };

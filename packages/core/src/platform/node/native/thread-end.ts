@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Releases descriptors and mappings when a worker thread ends. They belong to the process, and a terminated thread runs
- * no JavaScript any more. But Node still calls native cleanup hooks, each with one argument. See ADR 178.
+ * Releases descriptors and mappings when a worker thread ends. They belong to the process, so they would outlive the
+ * thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's native
+ * cleanup hooks, which are still called, each with one argument. See ADR 178.
  */
 import { isMainThread } from 'node:worker_threads';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
@@ -17,7 +18,7 @@ interface Koffi {
 interface Hooks {
   addClose(descriptor: number): void;
   removeClose(descriptor: number): void;
-  /** @returns a function that unmaps now instead. */
+  /** Registers a hook that unmaps the memory. @returns a function that removes the hook and unmaps at once. */
   addUnmap(address: bigint, length: number): () => void;
 }
 
@@ -42,7 +43,8 @@ export function cancelCloseAtThreadEnd(descriptor: number): void {
 /**
  * Unmaps the memory when this thread ends.
  *
- * @returns the only function that may unmap it earlier; undefined if nothing was arranged.
+ * @returns a function that unmaps the memory earlier, which must not be done in any other way. Undefined if no hook was
+ * registered.
  */
 export function unmapAtThreadEnd(address: bigint, length: number): (() => void) | undefined {
   return hooks()?.addUnmap(address, length);
@@ -69,7 +71,8 @@ function bind(koffi: Koffi): Hooks {
   const add = library.func('int napi_add_env_cleanup_hook(void *, void *, uintptr_t)');
   const remove = library.func('int napi_remove_env_cleanup_hook(void *, void *, uintptr_t)');
   const [close, munmap, destructor] = ['close', 'munmap', DESTROY_BACKING_STORE].map((name) => library.symbol(name));
-  // A unique_ptr is returned through a hidden pointer, as a struct is that does not fit into two registers.
+  // C++ returns a unique_ptr through a hidden pointer. A struct that does not fit into two registers is returned in the
+  // same way, so the result is declared as such a struct.
   const result = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
   const newStore = library.func(NEW_BACKING_STORE, result, ['void *', 'size_t', 'void *', 'void *']);
   const destroy = library.func(DESTROY_BACKING_STORE, 'void', ['uintptr_t']);
@@ -77,7 +80,8 @@ function bind(koffi: Koffi): Hooks {
   return {
     addClose: (descriptor) => void add(env, close, descriptor),
     removeClose: (descriptor) => void remove(env, close, descriptor),
-    // munmap needs two arguments. A backing store keeps both, and its destructor passes them to its deleter.
+    // munmap needs two arguments, but a hook gets only one. So the hook is the destructor of a V8 backing store, which
+    // holds the address and the length, and passes both to munmap as its deleter.
     addUnmap: (address, length) => {
       const { store } = newStore(address, length, munmap, null) as { readonly store: unknown };
       add(env, destructor, store);

@@ -24,7 +24,10 @@ const PAGE_READWRITE = 4;
 const FILE_MAP_WRITE = 2;
 const FILE_MAP_READ = 4;
 const LOCK_EXCLUSIVE_AT_ONCE = 3;
-/** Locks keep others from reading and writing their range. So the locked byte lies far beyond the end of each file. */
+/**
+ * The high word of the offset of the locked byte. A Windows lock keeps other processes from reading and writing its
+ * range, so the byte lies far beyond the end of any file.
+ */
 const LOCKED_OFFSET_HIGH = 2 ** 30;
 const ERROR_LOCK_VIOLATION = 33;
 const ERROR_NAMES: Readonly<Record<number, string>> = { 5: 'EACCES', 8: 'ENOMEM', 87: 'EINVAL', 112: 'ENOSPC' };
@@ -76,7 +79,7 @@ function bind(koffi: Koffi): Win32 {
       const access = isWritable ? FILE_MAP_WRITE : FILE_MAP_READ;
       const view = mapView(mapping, access, Math.floor(start / TWO_POW_32), start % TWO_POW_32, skipped + length);
       const isMapped = checked(view);
-      closeHandle(mapping); // the view keeps it
+      closeHandle(mapping); // the view keeps the mapping alive
       return isMapped ? (view as bigint) + BigInt(skipped) : undefined;
     },
     unmap: (address) => checked(unmapView(address - (address % BigInt(VIEW_ALIGNMENT)))),
@@ -89,7 +92,8 @@ function bind(koffi: Koffi): Win32 {
   };
   const tryLock = (descriptor: number) => {
     const overlapped = new Uint32Array(8);
-    overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH; // behind two pointers and the low word
+    // Sets OffsetHigh, which follows two pointers and the low word of the offset.
+    overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH;
     if (checked(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_AT_ONCE, 0, 1, 0, overlapped))) {
       return 'locked';
     }
