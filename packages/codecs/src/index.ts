@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The public entry point: the tables of what there is on the wire and in shared memory. Sister packages use
- * `./internal`.
+ * The public entry point: the tables that describe the formats on the wire and in shared memory. The other packages of
+ * this project use `./internal`.
  */
 
 export type { DissectedFields, Flyweight, MessageLayout } from './base/flyweight.ts';

@@ -17,7 +17,8 @@ const PHASE_TONES: Readonly<Record<Phase, string>> = {
 const keyOf = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
 /**
- * Also those that have gone. A new member has no incarnation id for a moment, which must not leave a cluster behind.
+ * Returns the keys of all clusters, including those that have gone. A new member briefly has no incarnation id, and so
+ * a shorter key. That key must not show up as a separate cluster that has gone.
  */
 export function clusterKeysOf({ clusters, timeline }: Scene): string[] {
   const present = clusters.map(({ key }) => key);

@@ -62,7 +62,11 @@ export function Info({ info }: { info: Readonly<Record<string, string | number |
   );
 }
 
-/** Keeps long lists cheap. @returns the items to draw, and a button for more. */
+/**
+ * Shows only the first items of a long list, so that it stays cheap to draw.
+ *
+ * @returns the items to draw, and a button for more.
+ */
 export function useFirst<T>(items: readonly T[], count: number): [readonly T[], ComponentChildren] {
   const [limit, setLimit] = useState(count);
   const more = items.length > limit && (
@@ -76,7 +80,7 @@ export function useFirst<T>(items: readonly T[], count: number): [readonly T[], 
 interface TableProps<T> {
   title: string;
   rows: readonly T[];
-  /** By heading. */
+  /** The function that renders each column's cell, keyed by the column's heading. */
   columns: Readonly<Record<string, (row: T) => ComponentChildren>>;
   keyOf?: (row: T) => string;
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A plot over time, with its latest values, or those under the pointer. */
+/** A plot over time. It also shows the latest values, or the values under the mouse pointer. */
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { clockText } from './parts.tsx';
 import { type Range, type Scene, TimeAxis } from './scene.ts';
 
-/** Readable on both backgrounds, so that a change of theme needs no redraw. */
+/**
+ * The colours of the lines. They are readable on both light and dark backgrounds, so a change of theme needs no redraw.
+ */
 const COLORS = ['#3b82f6', '#14a99a', '#a26bf0', '#d98a12', '#e2609b'];
 const AXIS = {
   stroke: '#7d8798',

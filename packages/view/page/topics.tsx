@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of topics: rates, lag, and why consumers wait. The counters that it shows have no payloads and no keys. */
+/**
+ * The tab of topics: rates, lag, and why consumers wait. It shows only counters, which contain no message payloads and
+ * no message keys.
+ */
 import {
   bytesText,
   type ConsumerStanding,
@@ -13,7 +16,7 @@ import { Card, Empty, frequencyText, numberText, Table, useFirst } from './parts
 import { Plot } from './plot.tsx';
 import type { Scene } from './scene.ts';
 
-/** The most urgent comes first. */
+/** The tone for each state of a consumer, the most urgent state first. */
 const TONES: Readonly<Record<ConsumerStanding['state'], string>> = {
   stuck: 'critical',
   behind: 'warning',
@@ -21,7 +24,7 @@ const TONES: Readonly<Record<ConsumerStanding['state'], string>> = {
   working: 'accent',
   'up to date': 'good',
 };
-/** A plot has as many colours. */
+/** The most lines in one plot, which is the number of colours that a plot has. */
 const LINES_MAX = 5;
 
 export function Topics({ scene }: { scene: Scene }) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Where the snapshot on the page comes from: the server each second, a pause, or a file. */
+/**
+ * Provides the snapshot that the page shows. It is fetched from the server each second, held during a pause, or opened
+ * from a file.
+ */
 import { useEffect, useState } from 'preact/hooks';
 import { removeAddresses } from '../src/snapshot/remove-addresses.ts';
 import type { Snapshot } from '../src/snapshot/snapshot.ts';
@@ -12,7 +15,7 @@ export type Source = ReturnType<typeof useSource>;
 
 export function useSource(flowKey: string) {
   const [served, setServed] = useState<Snapshot>();
-  // Kept apart, so that a late answer of the server can't replace it.
+  // A snapshot from a file has its own state, so that a late answer of the server can't replace it.
   const [opened, setOpened] = useState<Snapshot>();
   const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
   const [isOffline, setOffline] = useState(false);

@@ -10,7 +10,10 @@ import { install } from '../reader/install.ts';
 import { loadModule } from './load-module.ts';
 
 const INSTALLED = Symbol.for('@aeron/agent');
-/** The programs below call this function with their settings after reading their properties files. */
+/**
+ * Key of a global function that installs event logging. The programs below call that function with their settings after
+ * reading their properties files.
+ */
 const TAKE_SETTINGS = Symbol.for('@aeron/agent/settings');
 const PROGRAMS_WITH_PROPERTIES: ReadonlySet<string> = new Set(['aeronmd', 'aeron-archive']);
 const EXIT_TIMEOUT_MS = 2000;
@@ -26,7 +29,7 @@ type WithEventLog = typeof globalThis & {
  * Installs event logging. Call it before launching drivers. Later calls return the event log of the first call, even if
  * the package was loaded twice.
  *
- * @param options override `-D` on the command line, which overrides the environment.
+ * @param options the settings. They override `-D` on the command line, which overrides the environment.
  * @throws ConfigurationError listing every invalid setting.
  */
 export function installEventLog(options: AgentOptions = {}): EventLog {
@@ -70,7 +73,7 @@ export function readsProperties([, program = '', ...args]: readonly string[]): b
   return hasFiles && PROGRAMS_WITH_PROPERTIES.has(parse(program).name);
 }
 
-/** The environment, overridden by the command line as in aeronmd. */
+/** Collects the settings from the environment and the command line. As in aeronmd, the command line wins. */
 export function settingsOf(args: readonly string[], environment: Settings['environment']): Settings {
   const properties = definesOf(args);
   const defined = Object.entries(properties).map(([name, value]) => [environmentNameOf(name), value]);
@@ -90,7 +93,10 @@ function definesOf(args: readonly string[]): Record<string, string> {
   return found;
 }
 
-/** The built script. It lies beside this file, or one folder up when this file runs from a subfolder. */
+/**
+ * Finds the built script of the reader thread. It lies beside this file, or one folder up when this file runs from a
+ * subfolder.
+ */
 function readerModule(): string {
   const file = ['./reader-thread.js', '../reader-thread.js']
     .map((name) => fileURLToPath(new URL(name, import.meta.url)))

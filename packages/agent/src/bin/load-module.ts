@@ -3,7 +3,10 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 
-/** A path is relative to the working directory. Any other specifier is a package installed there. */
+/**
+ * Loads a module by its path, which is relative to the working directory, or by the name of a package that is installed
+ * in that directory.
+ */
 export function loadModule(specifier: string): unknown {
   const require = createRequire(`${process.cwd()}/`);
   return require(specifier.startsWith('.') ? resolve(specifier) : specifier);

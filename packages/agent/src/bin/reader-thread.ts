@@ -22,7 +22,10 @@ port.on('message', (request: ReaderRequest) => thread.onRequest(request));
 post({ kind: 'ready' });
 thread.run(() => port.close());
 
-/** Writes to the file descriptor, since the main thread's event loop may be busy. Waits while a pipe is full. */
+/**
+ * Writes to standard output, and waits while a pipe is full. It uses the file descriptor directly, because a worker's
+ * `process.stdout` goes through the main thread, which may be busy.
+ */
 function print(bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length; ) {
     try {

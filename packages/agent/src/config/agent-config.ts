@@ -20,7 +20,7 @@ import { selectedMask } from './event-selection.ts';
 /** The settings of the event log, as options. */
 export type AgentOptions = SettingsOptions<typeof agentSettings>;
 
-/** The sources of settings, strongest first. */
+/** The sources of settings, from the highest precedence to the lowest. */
 export interface AgentSources {
   readonly options?: AgentOptions;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -101,7 +101,7 @@ const READERS = {
   'io.aeron.test.CountingEventReaderAgent': 'counting',
 } as const;
 
-/** Resolves the setting `eventLogReader`: the name of a built-in reader, or the module of another one. */
+/** Resolves the setting `eventLogReader` to the name of a built-in reader, or to the module of a user's reader. */
 export function readerOf(name: string): string {
   return (READERS as Readonly<Record<string, string>>)[name] ?? name;
 }

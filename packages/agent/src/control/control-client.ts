@@ -15,8 +15,11 @@ export interface ControlCall {
 }
 
 /**
- * @throws AeronError AERON when no process with event logging uses the directory; TIMEOUT when it does not reply;
- * CONFIGURATION when it has an incompatible version; INVALID_ARGUMENT, with its message, when it rejects the request.
+ * Sends a request and waits for the reply.
+ *
+ * @throws AeronError AERON when no process with event logging uses the directory; TIMEOUT when the process does not
+ * reply; CONFIGURATION when the process has an incompatible version; INVALID_ARGUMENT, with the message of the process,
+ * when it rejects the request.
  */
 export async function callControl(call: ControlCall, request: ControlRequest): Promise<ControlAnswer> {
   const file = openFile(call);

@@ -115,7 +115,11 @@ export class ControlFile {
     return this.#buffer.getInt32Volatile(ANSWER_GENERATION_OFFSET);
   }
 
-  /** @returns false when another process was faster. */
+  /**
+   * Changes the request generation atomically.
+   *
+   * @returns false when another process has changed the generation first.
+   */
   moveRequest(from: number, to: number): boolean {
     return this.#buffer.compareAndSetInt32(REQUEST_GENERATION_OFFSET, from, to);
   }

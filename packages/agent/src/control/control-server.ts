@@ -71,7 +71,7 @@ export class ControlServer {
     }
   }
 
-  /** Stops serving the directory of a driver that has ended. The driver decides whether to delete it. */
+  /** Stops serving the directory of a driver that has ended. Deleting the directory is left to the driver. */
   #leave(id: number): void {
     const file = this.#served.get(id)?.file;
     this.#served.delete(id);
@@ -131,7 +131,11 @@ export class ControlActions {
     return { problem, ...this.#status() };
   }
 
-  /** @returns what is wrong with the request, in which case nothing has changed. */
+  /**
+   * Changes the selection of events as the request says.
+   *
+   * @returns the problem if the request is invalid. In that case nothing has changed.
+   */
   #change({ action, component, events }: ControlRequest): string | undefined {
     const { memory, catalogue } = this.#options;
     const table = catalogue.tables.find(({ context }) => context.toLowerCase() === component.toLowerCase());

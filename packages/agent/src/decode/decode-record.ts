@@ -18,7 +18,7 @@ const TRUE = 21;
 const NULL = 22;
 const INDEFINITE = 31;
 const ENTRIES = 5;
-/** Limit for corrupt records. No event has that many fields. */
+/** A record with more fields than this is corrupt, because no event has that many. */
 const MAX_FIELDS = 256;
 const NO_TAG = 0;
 const NULL_ADDRESS_EXCESS = 2;
@@ -83,7 +83,10 @@ class CborInput {
     }
   }
 
-  /** Ignores up to two zero bytes at the end: Java Aeron reserves two bytes too many for an address that is null. */
+  /**
+   * Checks that the record ends here. Up to two zero bytes may follow, because Java Aeron reserves two bytes too many
+   * for an address that is null.
+   */
   expectEnd(): void {
     const rest = this.#buffer.subarray(this.#at, this.#remaining);
     if (rest.length > NULL_ADDRESS_EXCESS || rest.some((byte) => byte !== 0)) {
@@ -117,7 +120,11 @@ class CborInput {
     return this.#extra === TRUE;
   }
 
-  /** @param kind of the field in the event table; decides the kind of a null value. */
+  /**
+   * Reads the value of a field.
+   *
+   * @param kind the field's kind in the event table. It decides which kind a null value gets.
+   */
   value(kind: string | undefined): LogValue {
     this.#head();
     let tag = NO_TAG;
@@ -144,7 +151,12 @@ class CborInput {
     return this.#end - this.#at;
   }
 
-  /** Moves past `length` bytes. @returns their offset. @throws MalformedRecordError if the record ends before. */
+  /**
+   * Moves past `length` bytes.
+   *
+   * @returns the offset at which those bytes begin.
+   * @throws MalformedRecordError if the record has fewer bytes left.
+   */
   #take(length: number): number {
     if (!(length >= 0 && length <= this.#remaining)) {
       throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#remaining}`);

@@ -30,7 +30,7 @@ export interface LogEvent {
   readonly fields: readonly LogField[];
   /** Whether part of the event did not fit into the record. */
   readonly isTruncated: boolean;
-  /** Length in bytes of its record in the ring buffer. */
+  /** Length in bytes of the event's record in the ring buffer. */
   readonly recordBytes: number;
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads records from the ring buffer and passes the events to sinks. It is the only consumer of the ring buffer; its
- * owner calls `doWork`. Malformed records are counted, reported and skipped. So is, after a timeout, a record whose
- * producer died while writing it.
+ * Reads records from the ring buffer and passes the events to sinks. The reader is the only consumer of the ring
+ * buffer, and its owner calls `doWork`. Malformed records are counted, reported and skipped. If a producer dies while
+ * writing a record, that record is treated in the same way after a timeout.
  *
  * @source aeron-client/CborLoggerReaderAgent
  */

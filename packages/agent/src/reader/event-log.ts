@@ -116,7 +116,7 @@ export class EventLog {
     const id = ++this.#lastId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
-      // The reader thread does not keep the process alive, but a caller that waits for its reply does.
+      // The reader thread does not keep the process alive, so this timer does while a caller waits for the reply.
       const timer = scheduler.after(
         ANSWER_TIMEOUT_MS,
         () => {

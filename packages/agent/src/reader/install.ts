@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Installs event logging in a process: shared memory that all its threads find, the selected events, and the reader
- * thread.
+ * Installs event logging in a process. It creates shared memory that all threads of the process can find, enables the
+ * selected events, and starts the reader thread.
  */
 import { EVENT_MEMORY_NAME, EVENT_TABLES, EventMemory } from '@aeron/codecs/internal';
 import type { Platform } from '@aeron/core/internal';
@@ -33,6 +33,7 @@ export function install(sources: AgentSources, { platform, warn, readerModule, l
   const thread = platform.threads.spawn('event-log-reader', readerModule, data);
   thread.onError((error) => warn(`event reader failed: ${error.message}`));
   const log = new EventLog(memory, { platform, thread, warn });
-  thread.holdProcess(false); // after adding the listeners, since they would keep the process alive
+  // This call must come after the listeners are added, because adding a listener keeps the process alive again.
+  thread.holdProcess(false);
   return log;
 }

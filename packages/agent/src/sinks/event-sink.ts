@@ -9,8 +9,8 @@ export interface EventSink {
   /**
    * Called when events were lost because the ring buffer was full.
    *
-   * @param count since the last call.
-   * @param total since the start.
+   * @param count the number of events lost since the last call.
+   * @param total the number of events lost since the start.
    */
   onDropped?(count: number, total: number): void;
   /** Called after each batch. */

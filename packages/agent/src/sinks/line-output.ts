@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Destination of log lines. */
 export interface LineOutput {
-  /** @param line without line terminator. */
+  /** Writes one line. Pass the line without a line terminator. */
   write(line: string): void;
   flush(): void;
   close(): void;
@@ -12,7 +12,7 @@ export class StreamOutput implements LineOutput {
   readonly #put: (bytes: Uint8Array) => void;
   #pending: string[];
 
-  /** @param put writes all bytes before it returns. */
+  /** @param put the function that writes a batch. It must write all bytes before it returns. */
   constructor(put: (bytes: Uint8Array) => void, firstLine: string) {
     this.#put = put;
     this.#pending = [firstLine];

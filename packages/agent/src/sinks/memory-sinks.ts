@@ -36,7 +36,7 @@ export class CollectingSink implements EventSink {
     this.#isCollecting = isCollecting;
   }
 
-  /** Title passed to `startCollecting`; empty before. */
+  /** The title that was passed to `startCollecting`. It is empty until that call. */
   get title(): string {
     return this.#title;
   }

@@ -2,14 +2,15 @@
 /**
  * Appends lines to a file. When the file reaches its maximum length, it is renamed to `<file>.<n>`, where n is the
  * first unused number from 1, and a new file is started. Each file starts with a line that has its start time. Lines
- * that can't be written are lost. The first error is reported, and the next one only after a successful write.
+ * that can't be written are lost. After an error has been reported, no further error is reported until a write has
+ * succeeded.
  *
  * @source aeron-client/RollingFileEventWriter
  */
 import { type ErrorHandler, type Files, type OpenFile, toError } from '@aeron/core/internal';
 import type { LineOutput } from './line-output.ts';
 
-/** Pending lines are written at this length, or at `flush`. */
+/** Pending lines are written when their total length reaches this value, or when `flush` is called. */
 const BATCH_LENGTH = 64 * 1024;
 
 export interface RollingFileOptions {

@@ -20,10 +20,14 @@ import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
 /**
- * The most bytes of an event that releases up to 1.52 keep: 4096, less a line separator and the header of the record.
+ * The maximum number of bytes that Java Aeron up to 1.52 captures of an event. It is 4096, minus a line separator and
+ * the header of the record.
  */
 const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
-/** Bytes of a value in a record of releases up to 1.52, without its text or bytes. */
+/**
+ * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. The content of a text
+ * or of a byte array comes on top.
+ */
 const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
   i8: 1,
   bool: 1,
@@ -126,7 +130,7 @@ function namesAndValues({ fields }: LogEvent): string {
   return fields.map(({ name, value }) => `${name}=${bare(String(value.value))}`).join(' ');
 }
 
-/** The lengths that the event would have as a record of releases up to 1.52. */
+/** Computes the captured and the original length that the event would have in Java Aeron up to 1.52. */
 function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, number] {
   let length = 0;
   for (const part of classicParts(row)) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats messages between clients and driver. Uses Aeron's keys. A truncated message becomes `...`. Tokens are
- * never shown, and are not in the records either.
+ * Formats messages between clients and driver, with the field labels that Aeron uses. A truncated message is printed as
+ * `...`. Tokens are never shown, and are not in the records either.
  *
  * @source aeron-driver/DriverAdminCommandBinaryRenderer
  */
@@ -23,7 +23,7 @@ const REGISTRATION = `registrationId ${CLIENT}`;
 const READY =
   'sessionId streamId publicationLimitCounterId channelStatusCounterId correlationId registrationId logFileName';
 
-/** By log event: `key` or `key=field`, in the order of the output. */
+/** The fields to print for each log event, in order. An item is `field`, or `label=field` if the two differ. */
 const LINES: Readonly<Record<string, string>> = {
   CMD_IN_ADD_PUBLICATION: `streamId ${CLIENT} channel`,
   CMD_IN_ADD_EXCLUSIVE_PUBLICATION: `streamId ${CLIENT} channel`,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats the first frame of a datagram. Uses Aeron's keys. A frame that is shorter than its header becomes
- * `...`.
+ * Formats the first frame of a datagram, with the field labels that Aeron uses. A frame that is shorter than its header
+ * is printed as `...`.
  *
  * @source aeron-driver/DriverProtocolBinaryRenderer
  */
@@ -19,7 +19,10 @@ import { bare, bits, CUT, modernAddress, quoted } from './plain-text.ts';
 
 const DATA_HEADER_LENGTH = 32;
 
-/** By frame type: its name, and `key` or `key=field` in the order of the output. */
+/**
+ * The name of each frame type, and the fields to print, in order. An item is `field`, or `label=field` if the two
+ * differ.
+ */
 const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
   [FrameType.DATA]: ['DATA', 'sessionId streamId termId termOffset'],
   [FrameType.PAD]: ['PAD', 'sessionId streamId termId termOffset'],

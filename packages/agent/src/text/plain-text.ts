@@ -3,7 +3,7 @@
 import { formatFullIpv6, formatIpAddress } from '@aeron/codecs/internal';
 import { NS_PER_SECOND } from '@aeron/core/internal';
 
-/** Replaces the rest of a record that ends too early. */
+/** The text that is printed in place of the missing part of a truncated record. */
 export const CUT = '...';
 
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
@@ -14,7 +14,7 @@ export function timestamp(timeNs: number): string {
   return `[${seconds}.${String(timeNs - seconds * NS_PER_SECOND).padStart(9, '0')}]`;
 }
 
-/** Escapes the control characters of a text without quotes. */
+/** Escapes the control characters of a text that is printed without quotes. */
 export function bare(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: matches the characters to escape
   return text.replace(/[\x00-\x1f\x7f]/g, escaped);

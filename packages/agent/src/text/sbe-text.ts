@@ -28,7 +28,7 @@ const MESSAGES: ReadonlyMap<number, MessageKind> = new Map(
   ]),
 );
 
-/** The fields in a line, where they are not all fields in the order of the schema. */
+/** The fields to print for some messages. Any other message prints all its fields, in the order of the schema. */
 const KEYS: Readonly<Record<string, string>> = {
   AuthConnectRequest: 'correlationId responseStreamId version responseChannel encodedCredentialsLength clientInfo',
   BoundedReplayRequest: `${REQUEST} recordingId position length limitCounterId replayStreamId replayChannel`,
@@ -61,7 +61,8 @@ export function sbeText(bytes: Uint8Array): string {
 }
 
 /**
- * All fields with the name of the message; those of the header for a message that is truncated or of another schema.
+ * Returns the name and all fields of a message. If the message is truncated or belongs to another schema, returns the
+ * fields of its header instead.
  */
 export function sbeFields(bytes: Uint8Array): Fields {
   const message = archiveMessage(bytes);
@@ -88,7 +89,7 @@ function archiveMessage(bytes: Uint8Array): { readonly name: string; readonly fi
   return { name, fields: Object.fromEntries(fields) as Fields };
 }
 
-/** Names in place of numbers. */
+/** Replaces the value of an enum or a boolean by its name. Other values stay as they are. */
 function nameOrValue(key: string, value: unknown): unknown {
   if (typeof value === 'boolean') {
     return value ? 'TRUE' : 'FALSE';

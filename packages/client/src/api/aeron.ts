@@ -85,8 +85,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Connects to a media driver that is running already, without waiting. Needed when this thread also invokes the
-   * driver.
+   * Connects to a media driver that is running already, without waiting. Use it when this thread also runs the driver's
+   * duty cycles.
    *
    * @throws DriverTimeoutError when the driver is not running.
    */
@@ -156,17 +156,17 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#config.platform;
   }
 
-  /** @internal For sister packages. */
+  /** @internal The client's schedule of waits, for the other packages of this project. */
   get waits(): WaitSchedule {
     return this.#conductor.waits;
   }
 
-  /** @internal For sister packages. */
+  /** @internal Waits for the delivery of offered messages. For the other packages of this project. */
   get deliveries(): Deliveries {
     return this.#conductor.deliveries;
   }
 
-  /** @internal Whether an agent that invokes this client should do so now. */
+  /** @internal Whether the driver has sent something, so that an agent that invokes this client should do so now. */
   get hasDriverEvents(): boolean {
     return this.#conductor.hasDriverEvents;
   }
@@ -364,8 +364,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Adds a requester, which sends requests to a responder and receives the responses.
    *
    * @example
-   * const prices = await aeron.addRequester({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11
-   * }); const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 };
+   * const prices = await aeron.addRequester(channels);
+   * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
    * @throws ConfigurationError; also as `addPublication`.
    */
   addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
@@ -408,8 +409,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Reads a feed: a snapshot first, then every update that follows it. After a loss, another snapshot comes first.
    *
    * @example
-   * for await (const { kind, message } of aeron.readFeed({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId:
-   * 21 })) { console.log(kind, message.text()); }
+   * const streams = { channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 };
+   * for await (const { kind, message } of aeron.readFeed(streams)) {
+   *   console.log(kind, message.text());
+   * }
    * @param options `signal` ends the iteration, which then rejects with its reason.
    * @throws as `addSubscription`.
    */
@@ -424,7 +427,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Finds a session id that no publication of the stream uses. Drivers before 1.48 can't tell; then the id is random.
+   * Finds a session id that no publication of the stream uses. A driver older than 1.48 can't supply one, so then a
+   * random id is returned.
    */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
     return this.#call(async () => {
@@ -436,7 +440,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     });
   }
 
-  /** Whether the driver has not answered the command with this correlation id yet. False when the client is closed. */
+  /**
+   * Whether the command with this correlation id still waits for the driver's answer. False when the client is closed.
+   */
   isCommandActive(correlationId: number | bigint): boolean {
     const { commands } = this.#conductor;
     const id = idOf(correlationId, 'correlationId');
@@ -447,8 +453,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Whether the driver has not answered all commands yet, including those that `close` calls send. False when the
-   * client is closed.
+   * Whether any command still waits for the driver's answer, including the commands that `close` calls send. False when
+   * the client is closed.
    */
   hasActiveCommands(): boolean {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
@@ -516,9 +522,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
-   * It waits up to `closeTimeoutNs` until what was offered has reached the connected receivers. The error handler gets
-   * NOT_DELIVERED for each publication that is left. The client closes at once, unless it must first publish pending
-   * calls of `offerAsync`.
+   * It waits up to `closeTimeoutNs` until the offered messages have reached the connected receivers. The error handler
+   * gets NOT_DELIVERED for each publication whose messages have not. The client counts as closed at once, unless it
+   * must first publish the messages of pending `offerAsync` calls.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */
@@ -558,13 +564,16 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.toString();
   }
 
-  /** The commands, for calls that must fail while the client is closed or inside one of its callbacks. */
+  /** The driver commands, after a check that throws if the client is closed or is inside one of its callbacks. */
   get #usableCommands(): DriverCommands {
     this.#conductor.callbacks.guard.ensureUsable();
     return this.#conductor.commands;
   }
 
-  /** A call that fails at once must not let a loop of retries hold up the event loop. */
+  /**
+   * Runs an async call, and lets the event loop turn when that is due. Otherwise a loop that retries a call that fails
+   * at once would block the event loop.
+   */
   #call<T>(call: () => Promise<T>): Promise<T> {
     return this.waits.turns.pass(call());
   }

@@ -63,9 +63,9 @@ export class DriverDirectory {
   readonly #platform: Platform;
 
   /**
-   * The directory need not exist.
+   * Creates the object for a directory, which need not exist.
    *
-   * @param path by default the directory that drivers and clients use by default.
+   * @param path the directory. If it is left out, the default directory of drivers and clients is used.
    */
   constructor(path?: string, options: DriverDirectoryOptions = {}) {
     this.#platform = options.platform ?? nodePlatform();

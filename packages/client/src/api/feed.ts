@@ -18,8 +18,9 @@ import type { StreamOpener } from './stream-opener.ts';
 // The publisher's side of a feed: a stream of updates, and a second stream with snapshots for subscribers that join
 // late or have missed something.
 //
-// Both streams have the same session id. The reserved value in the frame header of a snapshot is the position of the
-// updates that it contains. With both, a subscriber finds the first update that follows.
+// Both streams have the same session id. The reserved value in a snapshot's frame header is the position of the last
+// update that the snapshot contains. From the session id and that position, a subscriber finds the first update after
+// the snapshot.
 
 /** Where a feed is published. Publisher and subscribers use the same values. */
 export interface FeedStreams {
@@ -30,7 +31,7 @@ export interface FeedStreams {
 
 /** Publishes a feed: updates, and now and then a snapshot. */
 export class FeedPublisher {
-  /** For the updates. */
+  /** The publication on which the application offers the updates. */
   readonly updates: ExclusivePublication;
   readonly #snapshots: ExclusivePublication;
 
@@ -57,7 +58,7 @@ export class FeedPublisher {
 
   /**
    * Publishes a snapshot, without waiting. It must contain all updates that were published before this call.
-   * Subscribers that have the stream already ignore it.
+   * Subscribers that are already synchronised ignore it.
    *
    * @returns as `Publication.offer`. After a negative result nothing was published: try again with the next snapshot.
    */
@@ -83,7 +84,8 @@ export class FeedPublisher {
 const FRAGMENT_LIMIT = 64;
 
 /**
- * Reads a feed. Messages are copies. Whatever the loop has not asked for stays in the log, apart from a few.
+ * Reads a feed, and yields copies of its messages. Only a few messages are read ahead. The rest stay in the log until
+ * the application's loop asks for them.
  *
  * @internal For `Aeron.readFeed`.
  */
@@ -150,11 +152,11 @@ function assemblerOf(onMessage: (message: Message) => void): FragmentAssembler {
 //     holds updates                                          passes updates on
 
 /**
- * Memory for the held updates of all sessions. Beyond it, the session that holds most drops them, and its next snapshot
- * contains them.
+ * The most memory, in bytes, for the updates that all sessions hold while they wait for a snapshot. Beyond this limit,
+ * the session that holds the most drops its updates, and waits for a snapshot that contains them.
  */
 export const MAX_HELD_LENGTH = 32 * 1024 * 1024;
-/** What a held update takes besides its bytes, and what a buffer does. */
+/** The memory overhead in bytes of a held update, and of a buffer. */
 const MESSAGE_LENGTH = 320;
 const BUFFER_LENGTH = 256;
 
@@ -173,7 +175,7 @@ export interface FeedImage {
 interface FeedSession {
   readonly image: FeedImage;
   isSynchronised: boolean;
-  /** All updates behind this position are held, or passed on after the snapshot. */
+  /** All updates after this position are held until a snapshot arrives, and are passed on after that. */
   startPosition: number;
   readonly held: Message[];
   heldLength: number;
@@ -192,7 +194,8 @@ export class FeedSessions {
   onUpdate(image: FeedImage, message: Message): void {
     const session = this.#sessionOf(image);
     if (session.isSynchronised) {
-      // The snapshot travels on another stream, so it can arrive before the updates that it contains.
+      // Skip the updates that the snapshot already contains. They can arrive after it, because it travels on another
+      // stream.
       if (message.position > session.startPosition) {
         this.#onMessage({ kind: 'update', message });
       }
@@ -212,8 +215,11 @@ export class FeedSessions {
   }
 
   /**
-   * @param image of the updates with the session id of the snapshot.
-   * @param position of the last update that the snapshot contains.
+   * Handles a snapshot. If the session is waiting for one, and no later update is missing, the snapshot and the held
+   * updates are passed on.
+   *
+   * @param image the image of the update stream that has the snapshot's session id.
+   * @param position the position of the last update that the snapshot contains.
    */
   onSnapshot(image: FeedImage, message: Message, position: number): void {
     const session = this.#sessionOf(image);
@@ -243,7 +249,10 @@ export class FeedSessions {
     return session.held.splice(0);
   }
 
-  /** A new image of a known session starts anew, because updates were missed. */
+  /**
+   * Finds or creates the session of an image. If a known session has a new image, it starts anew, because updates were
+   * missed.
+   */
   #sessionOf(image: FeedImage): FeedSession {
     const existing = this.#sessions.get(image.sessionId);
     if (existing?.image === image) {

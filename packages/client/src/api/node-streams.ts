@@ -187,7 +187,8 @@ export function writableStream(
           onAbort();
         }
         signal?.addEventListener('abort', onAbort, { once: true });
-        // This signal fires at once. The sink's own `abort` is called only after the current write.
+        // Listen to the controller's signal, because it fires at once. The sink's own `abort` is called only after the
+        // current write has ended.
         const aborted = (controller as unknown as { readonly signal: AbortSignal }).signal;
         aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });
       },

@@ -50,12 +50,17 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
   return { isIpc, responseChannel: responseChannel ?? requestChannel };
 }
 
-// The fast path of requests and responses: no promise and no closure while flow control allows to publish.
+// The fast path of requests and responses. It creates no promise and no closure as long as flow control lets the
+// message through.
 
 let currentValue = 0n;
 const supplyCurrentValue = (): bigint => currentValue;
 
-/** @returns false if the message must go through `offerAsync`. @throws as `offer`. */
+/**
+ * Tries to publish a message at once.
+ * @returns false if the caller must use `offerAsync` instead.
+ * @throws as `offer`.
+ */
 export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
   currentValue = reservedValue;
   return !publication.hasPendingOffers && publication.offer(message, supplyCurrentValue) >= 0;

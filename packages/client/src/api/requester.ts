@@ -146,11 +146,14 @@ export class Requester {
     this.close();
   }
 
-  /** Until the request is sent, its offer obeys timeout and signal, and can tell why it has timed out. */
+  /**
+   * Sends a request that could not be published at once. Until it is sent, `offerAsync` handles the timeout and the
+   * signal, because that call can tell why it has timed out.
+   */
   async #sendLater(message: AwaitableMessage, request: PendingRequest): Promise<void> {
     const { key, timeoutMs, signal } = request;
     const reservedValueSupplier = (): bigint => {
-      // The response can arrive before the promise of the offer settles.
+      // Register the request now, because the response can arrive before the promise of the offer settles.
       if (this.#pending.get(key) === undefined) {
         this.#unsentCount--;
         isSent = true;

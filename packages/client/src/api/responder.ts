@@ -25,7 +25,7 @@ const MAX_RETRIES = 100;
  * Handles a request. The result is the response. If the handler throws or rejects, the requester gets the error
  * message.
  *
- * @param request belongs to the application.
+ * @param request the request message. The application may keep it.
  * @param signal fires when the responder closes.
  */
 export type RequestHandler = (
@@ -54,7 +54,7 @@ export class Responder {
   readonly #requests: MessageIterator;
   readonly #ending = new AbortController();
   readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
-  /** Those of them that the driver has confirmed. */
+  /** The entries of `#publications` that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
   readonly #waiting = new WaitingResponses<Image>();
@@ -95,7 +95,7 @@ export class Responder {
     handler: RequestHandler,
     options: ResponderOptions,
   ): Promise<Responder> {
-    // The first slow response must not be the one that finds a typing error.
+    // Validate the option now. Otherwise a typing error would show only at the first slow response.
     millisecondsOf('sendTimeoutMs', options.sendTimeoutMs);
     checkRequestChannels(channels);
     const created: { responder?: Responder } = {};
@@ -126,8 +126,9 @@ export class Responder {
   }
 
   /**
-   * Stops taking requests, answers those that are being handled, and closes. It waits for handlers and for the delivery
-   * of the responses, each time up to `closeTimeoutNs`. The error handler gets NOT_DELIVERED for what is left.
+   * Stops taking requests, answers those that are being handled, and closes. It waits up to `closeTimeoutNs` for the
+   * handlers, and as long again for the delivery of the responses. The error handler gets NOT_DELIVERED if responses
+   * remain undelivered.
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
@@ -142,7 +143,7 @@ export class Responder {
     }
     const publications = [...this.#publications.values()];
     this.close();
-    await Promise.allSettled(publications); // they close in a microtask
+    await Promise.allSettled(publications); // Wait for the publications to close, which happens in a microtask.
     await deliveries.ended;
   }
 
@@ -182,7 +183,10 @@ export class Responder {
     }
   }
 
-  /** @returns undefined if the handler has ended already. Never rejects. */
+  /**
+   * Runs the handler for a request, and sends the response.
+   * @returns a promise that never rejects; undefined if the handler has already ended.
+   */
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
@@ -248,7 +252,10 @@ export class Responder {
     return publication;
   }
 
-  /** The previous publication of a restarted responder may still use the session id, so a refusal is retried. */
+  /**
+   * Adds the publication for one requester's responses. A refusal is retried, because the old publication of a
+   * restarted responder may still use the session id.
+   */
   async #addPublication(image: Image): Promise<ExclusivePublication> {
     const { isIpc, responseChannel } = checkRequestChannels(this.#channels);
     const parameters = isIpc
@@ -271,6 +278,7 @@ export class Responder {
   closePublication(image: Image): void {
     const publication = this.#publications.get(image);
     this.#publications.delete(image);
-    publication?.then((each) => each.close()).catch(() => undefined); // it was never opened
+    // A publication that failed to open needs no closing.
+    publication?.then((each) => each.close()).catch(() => undefined);
   }
 }

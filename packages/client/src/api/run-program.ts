@@ -77,7 +77,8 @@ async function runOnce<Client extends RunClient, Result>(
     if (aeron.closeReason === undefined || signal?.aborted) {
       throw error;
     }
-    return undefined; // a consequence of the lost driver, which the error handler has received
+    // This error is only a consequence of losing the driver, and the error handler has already been told of that loss.
+    return undefined;
   } finally {
     signal?.removeEventListener('abort', onAbort);
     aeron.off('close', onClose);

@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the responses of a responder that wait for flow control, and decides whose requests stay in their logs
- * meanwhile.
+ * Counts the responses of a responder that wait for flow control. From these counts it decides which requesters are not
+ * read for now, so that their requests stay in their logs.
  */
 import { AtomicBuffer } from '@aeron/core';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
-/** With this many waiting responses, further requests of their requester are not read. */
+/** Once a requester has this many waiting responses, its further requests are not read. */
 const MAX_COUNT_OF_REQUESTER = 256;
-/** With this much memory, no identity that has a waiting response is read. */
+/**
+ * Once all waiting responses take this many bytes, requests are read only from identities that have no waiting
+ * response.
+ */
 const CROWDED_LENGTH = 16 * 1024 * 1024;
-/** With this many, nobody is read. It is a count, so that the long responses to one identity can't stop the others. */
+/**
+ * Once this many responses are waiting, no requests are read at all. This limit is a count and not a size, so that long
+ * responses to one identity can't block the other identities.
+ */
 const MAX_COUNT = 4096;
 /**
- * The promises, the timer and the queue entry of a response, and the block of Node's pool that its request keeps alive.
+ * The extra memory of a waiting response, in bytes: its promises, its timer and its queue entry, plus the block of
+ * Node's buffer pool that its request keeps alive.
  */
 const OVERHEAD_LENGTH = 2048 + 8192;
 
@@ -26,7 +33,10 @@ export function memoryOfResponse(request: { readonly length: number }, response:
   return OVERHEAD_LENGTH + request.length + lengthOf(response);
 }
 
-/** A handler may return anything. The offer reports that. */
+/**
+ * The length of a response. It accepts any value, because a handler may return anything. An invalid response is
+ * reported later, by the offer.
+ */
 function lengthOf(message: unknown): number {
   if (Array.isArray(message)) {
     return message.reduce((sum, part) => sum + lengthOf(part), 0);

@@ -79,7 +79,9 @@ export class Callbacks {
     }
   }
 
-  /** Takes what a fragment handler has thrown. Throws if the application's handler throws. */
+  /**
+   * Receives the errors that fragment handlers throw. It throws if the application's `subscriberErrorHandler` throws.
+   */
   readonly onSubscriberError = (error: Error): void => {
     const { subscriberErrorHandler } = this.#dependencies;
     if (subscriberErrorHandler === undefined) {
@@ -129,7 +131,7 @@ export class Callbacks {
   /** Emits the queued events. Must not be called during the duty cycle. */
   flush(): void {
     if (this.#isFlushing) {
-      return; // called by a listener: the outer call emits what is queued meanwhile
+      return; // A listener has called this method. The outer call will emit the events that were queued meanwhile.
     }
     this.#isFlushing = true;
     try {
@@ -174,7 +176,11 @@ class HandlerList<H> {
     this.#handlers.set(id, handler);
   }
 
-  /** @param idOrHandler a function removes its first registration. @returns false if it was not there. */
+  /**
+   * Removes a handler.
+   * @param idOrHandler the handler's id, or the function itself. For a function, its first registration is removed.
+   * @returns false if the handler was not registered.
+   */
   remove(idOrHandler: number | H): boolean {
     if (typeof idOrHandler === 'number') {
       return this.#handlers.delete(idOrHandler);

@@ -54,7 +54,10 @@ import { LogBuffersRegistry } from './log-buffers-registry.ts';
 import { Registrations } from './registrations.ts';
 import { ResourceMap } from './resource-map.ts';
 
-/** A client that closes because of an error unmaps its memory this much later, so that other code can notice. */
+/**
+ * A client that closes because of an error waits this long before it unmaps its memory, so that other code has time to
+ * notice the close.
+ */
 const TERMINATION_LINGER_MS = 16;
 
 export class ClientConductor implements Agent, ConductorDependencies {
@@ -128,7 +131,10 @@ export class ClientConductor implements Agent, ConductorDependencies {
     return this.callbacks.guard.closeReason;
   }
 
-  /** When a duty cycle has work that the driver does not signal: a heartbeat, or the timeout of a command. */
+  /**
+   * The next time at which a duty cycle is needed without a signal from the driver: to send a heartbeat, or to time out
+   * a command.
+   */
   get nextDeadlineNs(): number {
     const { nextKeepAliveNs, lastServiceNs } = this.#liveness;
     const serviceNs = Math.max(nextKeepAliveNs, lastServiceNs + this.config.settings.idleSleepDurationNs);
@@ -184,8 +190,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
   }
 
   /**
-   * Closes the client because of an error: its resources now, the client itself with the next duty cycle. The
-   * application learns of it in this turn of the event loop, before any of its own code can meet a closed resource.
+   * Closes the client because of an error. Its resources close now, and the client itself closes in the next duty
+   * cycle. The application is told in this turn of the event loop, before any of its own code can run into a closed
+   * resource.
    */
   terminate(reason: Error): void {
     if (!this.callbacks.guard.isActive) {
@@ -238,12 +245,15 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#resolveClosed();
   }
 
-  /** Lets the driver free at once what this client holds, so that its subscriptions no longer limit publishers. */
+  /**
+   * Tells the driver that this client closes. The driver then frees the client's resources at once, so that its
+   * subscriptions no longer limit publishers.
+   */
   #sendClientClose(): void {
     try {
       this.proxy.send('CLIENT_CLOSE', {});
     } catch (error) {
-      this.callbacks.reportError(error); // the driver frees it when the heartbeat times out
+      this.callbacks.reportError(error); // The driver still frees the resources when the client's heartbeat times out.
     }
   }
 
@@ -310,9 +320,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
 }
 
 /**
- * The client must send heartbeats more often than the driver expects them.
+ * Checks that the client sends heartbeats more often than the driver requires.
  *
- * @throws ConfigurationError when it would not.
+ * @throws ConfigurationError if the interval is too long.
  */
 export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeoutNs: number): void {
   if (clientLivenessTimeoutNs <= keepAliveIntervalNs) {
@@ -334,7 +344,7 @@ function readDriverVersions(counters: CountersReader): DriverVersions {
   };
 }
 
-/** In an old driver the id may belong to another counter. */
+/** Reads a system counter. Returns 0 if the driver lacks it, since an old driver may use the id for another counter. */
 function systemCounter(counters: CountersReader, counterId: number): number {
   const isThere =
     counterId <= counters.maxCounterId &&

@@ -11,7 +11,10 @@ import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
 import type { ClientConfig } from './client-options.ts';
 
-/** Timers are rounded, and can fire a millisecond early. A duty cycle just before its deadline would be in vain. */
+/**
+ * Added to each sleep until a deadline. Timers are rounded and can fire a millisecond early, and a duty cycle just
+ * before the deadline would find no work.
+ */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
 
 export interface ClientDrive {
@@ -80,7 +83,10 @@ class LoopDrive implements ClientDrive {
     void this.#runner.close();
   }
 
-  /** Sleeps until the driver has an event, unless the application has chosen a strategy or the driver wakes nobody. */
+  /**
+   * Decides how long to idle. Normally the client sleeps until the driver has an event. It uses the idle strategy
+   * instead if the application has chosen one, or if the driver can't wake its clients.
+   */
   #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
     const strategy = this.#strategy(idleStrategy);
     const isChosen = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
@@ -93,7 +99,10 @@ class LoopDrive implements ClientDrive {
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
   }
 
-  /** Chooses the idle strategy. Stops keeping the process alive after the last answer. */
+  /**
+   * Chooses the idle strategy. It also stops keeping the process alive once the driver has answered the last awaited
+   * command.
+   */
   #strategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited !== this.#wasAwaited) {
@@ -109,8 +118,8 @@ class LoopDrive implements ClientDrive {
 }
 
 /**
- * The application calls the invoker. Only while a promise is pending does the event loop call it, too, together with
- * the driver's invoker.
+ * The drive for a client whose invoker the application calls. While a promise is pending, the event loop also calls
+ * this invoker, and the driver's invoker.
  */
 class InvokerDrive implements ClientDrive {
   readonly invoker: AgentInvoker;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What publications, subscriptions, images and counters may ask of their client: see resource-conductor.ts for the
- * contract.
+ * Implements the operations that publications, subscriptions, images and counters call on their client. The interfaces
+ * are in resource-conductor.ts.
  */
 
 import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
@@ -172,7 +172,10 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     return { name, fields: { resourceRegistrationId, channel: destination } };
   }
 
-  /** @throws AeronError CONTROL_PROTOCOL when the driver is so old that it would take the command for another one. */
+  /**
+   * Checks that the driver knows the current numbers of the commands.
+   * @throws AeronError CONTROL_PROTOCOL if the driver is so old that it would mistake the command for a different one.
+   */
   #checkDriverVersion(purpose: string): void {
     const problem = renumberedCommandsProblem(this.#conductor.driverVersions);
     if (problem !== undefined) {

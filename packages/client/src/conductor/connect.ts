@@ -122,7 +122,10 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
   return undefined;
 }
 
-/** A damaged file is reported as such. Every other reason means that there is no driver. */
+/**
+ * The error with which connecting finally fails. A damaged CnC file is reported as such. Every other reason is reported
+ * as a missing driver.
+ */
 function finalError(reason: AeronError, config: ClientConfig): AeronError {
   const { aeronDirectory, settings } = config;
   if (reason.code === 'CNC_CORRUPT') {

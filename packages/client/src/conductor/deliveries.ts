@@ -20,14 +20,15 @@ const DELIVERED: Probe = () => 'delivered';
 
 export class Deliveries {
   /**
-   * 0 if closing does not wait. An application that runs the client's duty cycles can't be assumed to go on with that.
+   * How long closing waits for delivery; 0 if it does not wait. The default is 0 if the application runs the client's
+   * duty cycles, because it may stop running them after the close.
    */
   readonly closeTimeoutNs: number;
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
   /**
-   * The publications that closing waits for. Those of polled code, which has its own acknowledgements, are not among
-   * them.
+   * The publications that closing waits for. Publications of polled code are left out, because such code has its own
+   * acknowledgements.
    */
   readonly #included = new Set<Publication>();
   readonly #running = new Set<Promise<void>>();
@@ -86,10 +87,10 @@ export class Deliveries {
   }
 
   /**
-   * Gives pending calls of `offerAsync` the time to be published, before a close rejects them.
+   * Waits until pending calls of `offerAsync` have published their messages, before a close would reject them.
    *
-   * @param publication by default all, for a client that closes. Then this wait and the deliveries share one time
-   * limit.
+   * @param publication the publication that closes. It is left out when the whole client closes. Then all publications
+   * are awaited, and this wait shares one time limit with the deliveries.
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
@@ -102,7 +103,7 @@ export class Deliveries {
     return marks.length === 0 ? undefined : this.until(() => marks.every((arePublished) => arePublished()));
   }
 
-  /** Waits until the condition holds, or the time of a close is over. */
+  /** Waits until the condition holds, or the close timeout has passed. */
   async until(condition: () => boolean): Promise<void> {
     const deadlineNs = Math.min(this.#nowNs + this.closeTimeoutNs, this.#closeDeadlineNs);
     const { guard } = this.#conductor.callbacks;
@@ -111,14 +112,20 @@ export class Deliveries {
     );
   }
 
-  /** Call it before the application's close takes effect. The log stays mapped until the delivery has ended. */
+  /**
+   * Starts to wait for the delivery of a publication that the application closes. Call it before the close takes
+   * effect. The log stays mapped until the delivery has ended.
+   */
   onClose(publication: Publication): void {
     if (this.#included.delete(publication) && !publication.isRevokeRequested) {
       this.#deliver(publication);
     }
   }
 
-  /** A driver in this process would end with the program. */
+  /**
+   * Waits for all deliveries when the program has reached its end. A driver in this process would otherwise end with
+   * the program, before it has sent everything.
+   */
   readonly onProgramEnd = (): void => {
     for (const publication of this.#included) {
       this.#deliver(publication);
@@ -151,10 +158,10 @@ export class Deliveries {
     this.#running.add(delivery);
   }
 
-  /** Starts to find out whether what is published now has been delivered. */
+  /** Returns a function that tells whether everything published so far has been delivered. */
   #probeOf(publication: Publication): Probe {
     const { position, originalRegistrationId } = publication;
-    // The subscribers of an IPC stream read the publication's own log.
+    // An IPC stream counts as delivered, because its subscribers read the publication's own log.
     if (publication.channelStatusId === NO_CHANNEL_STATUS_ID || !publication.isConnected) {
       return DELIVERED;
     }
@@ -166,7 +173,8 @@ export class Deliveries {
       }
       return () => receipts.stateAt(position);
     }
-    // A Java or C driver only tells what it has sent. It outlives this client, and retransmits what is lost.
+    // A Java or C driver reports only what it has sent, so sent data counts as delivered. That is enough, because the
+    // driver outlives this client, and retransmits lost data.
     const { counters } = this.#conductor;
     const id = counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_POSITION.typeId, originalRegistrationId);
     const isUnsent = (): boolean =>
@@ -181,8 +189,8 @@ export class Deliveries {
   }
 
   /**
-   * Tests a condition once per millisecond, because no wait queue announces receipts. Meanwhile it runs a client that
-   * the application invokes.
+   * Tests a condition once per millisecond, because no wait queue announces receipts. If the application normally runs
+   * the client's duty cycles, this method runs them while it waits.
    */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
     const { config, waits } = this.#conductor;

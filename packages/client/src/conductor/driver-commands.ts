@@ -26,7 +26,10 @@ import type { ClientCommandName, CommandFields, DriverProxy } from './driver-pro
 /** Time between a temporary refusal and the next attempt. */
 const RETRY_DELAY_MS = 20;
 
-/** The results of commands that add or look up something. All other commands result in their correlation id. */
+/**
+ * The result types of the commands that add or look up something. The result of any other command is its correlation
+ * id.
+ */
 interface CommandResults {
   ADD_PUBLICATION: ConcurrentPublication;
   ADD_EXCLUSIVE_PUBLICATION: ExclusivePublication;
@@ -46,13 +49,15 @@ export interface PendingCommand {
   readonly channel: string;
   /** Settles the promise of `request`; undefined for a command of `send`. */
   readonly waiter: Waiter | undefined;
-  /** True for a removal of something that may not exist at the driver: then a refusal is no error. */
+  /** Whether the command removes something that the driver may never have added. If so, a refusal is not an error. */
   readonly isWithdrawal: boolean;
 }
 
 interface Waiter {
   readonly deadlineNs: number;
-  /** How long it may wait after each answer to an earlier command; 0 if the caller has set a timeout. */
+  /**
+   * How long the command may go on waiting after each answer to an earlier command; 0 if the caller has set a timeout.
+   */
   readonly patienceNs: number;
   resolve(result: unknown): void;
   reject(reason: unknown): void;
@@ -93,7 +98,7 @@ export class DriverCommands {
     return this.#waiterCount > 0;
   }
 
-  /** When `rejectExpired` has work. */
+  /** The earliest time at which a request may expire, so that `rejectExpired` must be called. */
   get nextDeadlineNs(): number {
     return this.#waiterCount === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }
@@ -167,9 +172,9 @@ export class DriverCommands {
   }
 
   /**
-   * Removes a command from the pending ones; the caller settles its waiter.
+   * Removes a command from the pending ones. The caller must settle its waiter.
    *
-   * @param event when given, only a command that this event answers is removed.
+   * @param event if given, the command is removed only if this event is its kind of answer.
    */
   take(correlationId: number, event?: EventName): PendingCommand | undefined {
     const command = this.#pending.get(correlationId);

@@ -100,7 +100,7 @@ export class DriverEventsHandler implements EventHandlers {
     this.#conductor.commands.take(correlationId)?.waiter?.resolve(correlationId);
   }
 
-  /** Sent to all clients: the counter may belong to another one. */
+  /** The driver sends this event to all clients, so the counter may belong to another client. */
   ON_COUNTER_READY({ correlationId, counterId }: EventFlyweights['ON_COUNTER_READY']): void {
     const { commands, counters, callbacks } = this.#conductor;
     const command = commands.take(correlationId, 'ON_COUNTER_READY');
@@ -110,7 +110,7 @@ export class DriverEventsHandler implements EventHandlers {
     callbacks.onCounter('available', counters, correlationId, counterId);
   }
 
-  /** Sent to all clients: the counter may belong to another one. */
+  /** The driver sends this event to all clients, so the counter may belong to another client. */
   ON_UNAVAILABLE_COUNTER({ correlationId, counterId }: EventFlyweights['ON_UNAVAILABLE_COUNTER']): void {
     const { counters, callbacks } = this.#conductor;
     callbacks.onCounter('unavailable', counters, correlationId, counterId);
@@ -123,7 +123,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** Sent to all clients. */
+  /** The driver sends this event to all clients, so it may concern another client. */
   ON_CLIENT_TIMEOUT({ clientId }: EventFlyweights['ON_CLIENT_TIMEOUT']): void {
     if (clientId === this.#conductor.proxy.clientId) {
       this.#conductor.terminate(
@@ -149,7 +149,7 @@ export class DriverEventsHandler implements EventHandlers {
     this.#conductor.commands.take(correlationId, 'ON_NEXT_AVAILABLE_SESSION_ID')?.waiter?.resolve(nextSessionId);
   }
 
-  /** Opens the log of a publication. If that fails, the driver removes the publication again. */
+  /** Opens the log of a publication. If that fails, the client asks the driver to remove the publication. */
   #openPublication(
     command: PendingCommand,
     event: EventFlyweights['ON_PUBLICATION_READY'],
@@ -251,8 +251,9 @@ export class DriverEventsHandler implements EventHandlers {
   }
 }
 
-// Receives what the driver broadcasts to its clients, validates each message, and calls the method of the handler for
-// it. Messages of a type that this version does not know are skipped. A malformed message is an error, and skipped.
+// Receives the messages that the driver broadcasts to its clients, validates each one, and calls the matching method of
+// the handler. Messages of a type that this version does not know are skipped. A malformed message causes an error, and
+// is skipped too.
 //
 // @source aeron-client/DriverEventsAdapter
 
@@ -300,6 +301,7 @@ export class DriverEventsAdapter {
     if (problem !== undefined) {
       throw new AeronError('CONTROL_PROTOCOL', `malformed message from the driver: event=${name} ${problem}`);
     }
-    this.#handlers[name](event as never); // the compiler can't infer that both have the same name
+    // The cast is needed, because the compiler can't infer that the handler and the event belong to the same name.
+    this.#handlers[name](event as never);
   };
 }

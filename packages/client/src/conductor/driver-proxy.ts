@@ -23,8 +23,8 @@ type LayoutOf<Name extends CommandName> = Extract<(typeof COMMANDS)[number], { r
 type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayout<infer F> ? F : never;
 
 /**
- * The commands that a client sends, with their fields in the order of the message: a field of variable length starts
- * where the one before it ends.
+ * The commands that a client sends, with their fields in the order of the message. The order matters, because a field
+ * of variable length starts where the previous field ends.
  */
 const FIELDS = {
   ADD_PUBLICATION: ['streamId', 'channel'],

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks three times: whether the driver's heartbeat is recent, whether the driver still knows this client, and whether
+ * Makes three checks: whether the driver's heartbeat is recent, whether the driver still knows this client, and whether
  * the conductor was called often enough. If a check fails, the client must close.
  *
- * The driver creates the client's heartbeat counter together with the client's first resource. Until then there is
- * nothing to write to.
+ * The driver creates the client's heartbeat counter together with the client's first resource. Until then the client
+ * can't write a heartbeat.
  */
 import {
   type CncFile,
@@ -61,7 +61,10 @@ export class Liveness {
     return this.#lastServiceNs;
   }
 
-  /** @throws ConductorServiceTimeoutError when the driver may have removed this client since the last call. */
+  /**
+   * Notes that the conductor has been called.
+   * @throws ConductorServiceTimeoutError if the last call is so long ago that the driver may have removed this client.
+   */
   onService(nowNs: number): void {
     const intervalNs = nowNs - this.#lastServiceNs;
     if (intervalNs > this.#livenessTimeoutNs && !this.#isInDriverProcess()) {
@@ -73,7 +76,10 @@ export class Liveness {
     this.#lastServiceNs = nowNs;
   }
 
-  /** When `keepAlive` has work. Without a heartbeat counter that is always so, and it is checked once per interval. */
+  /**
+   * The next time at which `keepAlive` must be called. Until the client has a heartbeat counter, a keep-alive is always
+   * due, so the interval is counted from the conductor's last call instead.
+   */
   get nextKeepAliveNs(): number {
     const lastNs = this.#heartbeat === undefined ? this.#lastServiceNs : this.#lastKeepAliveNs;
     return lastNs + this.#config.settings.keepAliveIntervalNs;
@@ -111,8 +117,8 @@ export class Liveness {
   }
 
   /**
-   * A driver waits for the clients of its own process as long as their threads exist. Before the first resource it has
-   * nothing to remove.
+   * Whether the client runs in the driver's process. Such a client can't time out: the driver keeps it as long as its
+   * thread exists, and has nothing to remove before the client's first resource.
    */
   #isInDriverProcess(): boolean {
     const { pid, pidNamespace, threadId } = this.#config.platform.host;
@@ -120,8 +126,8 @@ export class Liveness {
   }
 
   /**
-   * The heartbeat is a wall-clock time, so its age says nothing after the clock was set. What counts is that it
-   * changes.
+   * Throws if the driver is gone. The heartbeat is a wall-clock time, so its age means nothing after the clock was set.
+   * This method therefore checks that the heartbeat keeps changing.
    */
   #checkDriver(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;

@@ -20,8 +20,8 @@ export class LogBuffersRegistry {
   }
 
   /**
-   * Maps a log, or reuses its mapping, for the publication or image that `createUser` returns. If that call throws, the
-   * log is released, because nobody else would do so.
+   * Maps a log, or reuses its mapping, and passes it to `createUser`, which creates the publication or image. If
+   * `createUser` throws, the log is released here, because nobody else would release it.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.

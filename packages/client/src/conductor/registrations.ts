@@ -144,7 +144,7 @@ export class Registrations {
     return registrationId !== NULL_VALUE && this.#conductor.callbacks.guard.mayRelease();
   }
 
-  /** Forgets a pending command if it is one of these. @returns whether it was. */
+  /** Cancels a pending command if its name is in `names`. @returns whether it was cancelled. */
   #cancel(correlationId: number, names: readonly ClientCommandName[]): boolean {
     const { commands } = this.#conductor;
     const name = commands.find(correlationId)?.name;

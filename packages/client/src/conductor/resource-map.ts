@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The open resources of a client by registration id, and the refusals that the application has not asked for yet. */
+/**
+ * The open resources of a client by registration id, and the errors of refused commands whose result the application
+ * has not asked for yet.
+ */
 import { AeronError } from '@aeron/core';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';

@@ -128,13 +128,13 @@ export class ConcurrentPublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition
-    // is known.
+    // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
+    // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
     const { log } = this;
     shutWindow(log);
     const result = seekTail(log);
-    // Computed inline: as the result of a call the position would be allocated on the heap.
+    // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
     const position = ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset;
     if (result < 0) {
       return result;

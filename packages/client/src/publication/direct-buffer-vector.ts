@@ -18,7 +18,7 @@ export class DirectBufferVector {
   length = 0;
 
   /**
-   * The range is checked when the message is offered.
+   * Creates a part for a range of `buffer`. The range is checked when the message is offered.
    *
    * @param length in bytes; by default up to the end of `buffer`.
    */

@@ -201,12 +201,13 @@ export class ExclusivePublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition
-    // is known.
+    // A plain load without memory order is enough. The limit only decides whether the following stores happen, and a
+    // CPU never makes a store visible before its condition is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
     const { log } = this;
     shutWindow(log);
-    const position = log.termBeginPosition + log.termOffset; // inline: as the result of a call it would be allocated
+    // The position is computed inline, because V8 would allocate it on the heap if a call returned it.
+    const position = log.termBeginPosition + log.termOffset;
     if (position < (this.limit[0] as number)) {
       openWindow(log, this.limit);
       return 0;

@@ -13,8 +13,8 @@ export const MAX_UTF8_BYTES_PER_UNIT = 3;
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NOT_ASCII = 0x80;
 /**
- * For 32 characters, Node 20 needs 57 ns with `encodeInto` and 86 ns with `Buffer.write`; Node 22 needs 58 ns and 28
- * ns.
+ * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, Node 20 needs 86 ns with `Buffer.write` and 57
+ * ns with `encodeInto`. Node 22 needs 28 ns and 58 ns.
  */
 const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
 const NO_VIEW = new DataView(new ArrayBuffer(0));
@@ -27,14 +27,18 @@ export class MessageText {
   #view: DataView = NO_VIEW;
   #viewBytes: Uint8Array;
 
-  // The build for CommonJS initializes private fields before public ones, so what depends on another field is set here.
+  // Fields that depend on another field are set here, because the CommonJS build initializes private fields before
+  // public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
     this.#bytes = bytesIn(this.buffer);
     this.#viewBytes = this.#bytes;
   }
 
-  /** Encodes `text` into `buffer`, which it replaces if the text is long. @returns the length in bytes. */
+  /**
+   * Encodes `text` into `buffer`. If `buffer` may be too short, a longer one replaces it.
+   * @returns the length in bytes.
+   */
   encode(text: string): number {
     const { length } = text;
     if (length <= SHORT_TEXT_LENGTH && this.#copyAscii(text)) {
@@ -55,7 +59,7 @@ export class MessageText {
     return this.#viewBytes;
   }
 
-  /** @returns whether the text consists of ASCII characters only. */
+  /** Copies each character of the text as one byte. @returns whether all were ASCII. If not, the copy is invalid. */
   #copyAscii(text: string): boolean {
     const bytes = this.#bytes;
     let all = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Awaited offers that flow control does not allow yet, in the order of the calls. The first one is offered again when
- * the driver signals that the limit has moved. Once it is allowed, the next ones are published with it in batches.
- * Messages are not copied: the queue holds the pending calls only.
+ * Queues the awaited offers that flow control does not allow yet, in the order of the calls. The first offer is retried
+ * when the driver signals that the limit has moved. Once it succeeds, the following offers are published with it in
+ * batches. Messages are not copied: the queue holds only the pending calls.
  */
 
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -21,7 +21,10 @@ import { ADMIN_ACTION, errorString, isRetryable, MAX_POSITION_EXCEEDED, offerAdv
 const EAGER_ATTEMPTS = 100;
 const MAX_BATCH_COUNT = 256;
 
-/** Options of an awaited offer. Without `timeoutMs` it waits until the message is published or can never be. */
+/**
+ * Options of an awaited offer. Without `timeoutMs`, the offer waits until the message is published, or until publishing
+ * has become impossible.
+ */
 export interface OfferOptions extends WaitOptions {
   readonly reservedValueSupplier?: ReservedValueSupplier;
 }
@@ -29,7 +32,7 @@ export interface OfferOptions extends WaitOptions {
 /** A message for `offerAsync`. */
 export type AwaitableMessage = MessageBytes | MessageParts;
 
-/** What messages are offered to: a publication, or whatever sends in the same way. */
+/** The target of the offers: a publication, or another object that sends in the same way. */
 export interface Offering {
   offer(message: AwaitableMessage, supplier?: ReservedValueSupplier): number;
   /** Absent if messages can't be published in batches. */
@@ -100,7 +103,10 @@ export class OfferQueue {
     return this.#enqueue(message, options);
   }
 
-  /** Offers what is pending before it returns. For an owner that learns by itself when an offer may succeed. */
+  /**
+   * Retries the pending offers synchronously. It is for an owner of the queue that knows by itself when an offer may
+   * succeed.
+   */
   retry(): void {
     this.#waiter.runNow();
   }
@@ -171,9 +177,9 @@ export class OfferQueue {
   }
 
   /**
-   * Publishes the first entry, and those behind it as far as one commit can publish them.
+   * Publishes the first entry, together with as many of the following entries as fit into one commit.
    *
-   * @returns whether the first one is settled.
+   * @returns whether the first entry is settled.
    */
   #attemptBatch(first: Entry): boolean {
     const batch = this.#batch;
@@ -199,7 +205,10 @@ export class OfferQueue {
     return true;
   }
 
-  /** Resolves the first entries, of which the last one ends where the publication does. */
+  /**
+   * Resolves the first `count` entries, each with its end position. The positions are computed backwards from the
+   * publication's end position, at which the last of these entries ends.
+   */
   #resolveFirst(count: number): void {
     const published = this.#entries.splice(0, count);
     let position = this.#publication.endPosition ?? 0;
@@ -214,7 +223,10 @@ export class OfferQueue {
     }
   }
 
-  /** @returns whether the entry is settled, because the refusal is final. */
+  /**
+   * Handles a negative result of an offer.
+   * @returns true if the result is final, so that the entry has been rejected.
+   */
   #onRefusal(entry: Entry, result: number): boolean {
     entry.lastResult = result;
     if (isRetryable(result)) {
@@ -271,7 +283,10 @@ function isInParts(message: AwaitableMessage): message is MessageParts {
   return Array.isArray(message);
 }
 
-/** Messages behind the first one of a batch are not fragmented. */
+/**
+ * The aligned frame length of an entry's message. One frame is enough, because only the first message of a batch can be
+ * fragmented.
+ */
 function frameLengthOf(entry: Entry | undefined): number {
   return alignFrame((entry?.vector?.length ?? 0) + DATA_HEADER_BLOCK_LENGTH);
 }

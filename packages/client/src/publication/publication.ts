@@ -101,7 +101,7 @@ export abstract class Publication {
   /** For the conductor. @internal */
   readonly logBuffers: LogBuffers;
 
-  /** @internal The position at which it was closed. */
+  /** @internal The position at which the publication was closed. */
   closedPosition = 0;
   /** @internal */
   readonly turns: Turns;
@@ -114,11 +114,16 @@ export abstract class Publication {
   protected readonly counterValues: AtomicBuffer;
   /** @internal */
   protected readonly positionLimitOffset: number;
-  /** Receives the limit. As the result of a call it would be allocated on the heap. @internal */
+  /**
+   * The flow-control limit is read into this array, because V8 would allocate the number on the heap if a call returned
+   * it. @internal
+   */
   protected readonly limit: Float64Array = new Float64Array(1);
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
-  /** Wanted after each refusal, so that the driver wakes this client when the limit moves. @internal */
+  /**
+   * Each refused offer calls `want` on this watch, so that the driver wakes this client when the limit moves. @internal
+   */
   protected readonly windowWatch: Watch;
   /** @internal */
   protected closed = false;
@@ -197,7 +202,11 @@ export abstract class Publication {
   /** As `offerShort`, for a whole array. @internal */
   protected abstract offerArray(source: Uint8Array): number;
 
-  /** @returns APPENDED, with the position in the log's registers, or a negative code. @internal */
+  /**
+   * Appends a range of bytes as one message.
+   * @returns APPENDED, or a negative code. After APPENDED, the log's `endTermId` and `endOffset` give the position.
+   * @internal
+   */
   protected abstract offerRange(
     source: AtomicBuffer | Uint8Array,
     offset: number,
@@ -205,7 +214,11 @@ export abstract class Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number;
 
-  /** @returns APPENDED, with the position in the log's registers, or a negative code. @internal */
+  /**
+   * Appends several parts as one message.
+   * @returns APPENDED, or a negative code. After APPENDED, the log's `endTermId` and `endOffset` give the position.
+   * @internal
+   */
   protected abstract offerVectors(
     vectors: readonly DirectBufferVector[],
     length: number,
@@ -299,13 +312,14 @@ export abstract class Publication {
     if (result === TRY_OTHERWISE) {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
-    // The first step of `signal`, inline: V8 inlines only a limited amount of code into the caller's loop.
+    // This inlines the first check of `signal` by hand, because V8 inlines only a limited amount of code into the
+    // caller's loop.
     if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalled(result);
     }
-    // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is
-    // inlined, as this small method is. `| 0` above tells the compiler that both results are integers, so that it
-    // allocates neither.
+    // This is `positionBehind`, inlined by hand. V8 allocates a number above 2^31 on the heap when a call returns it,
+    // unless the call is inlined. This method is small enough to be inlined. The `| 0` above tells the compiler that
+    // both results are integers, so that it allocates neither.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
@@ -327,7 +341,7 @@ export abstract class Publication {
     let next = from;
     while (next < messages.length) {
       if (next > from && !isValidMessage(messages[next], this.maxMessageLength)) {
-        break; // the caller must learn how many were published; its next call throws
+        break; // Don't throw now, because the caller must learn how many messages were published. Its next call throws.
       }
       const result = this.offerNext(messages, next);
       if (result < 0) {
@@ -354,7 +368,8 @@ export abstract class Publication {
       const next = offset + published * messageLength;
       let result = this.appendPacked(buffer, next, messageLength, count - published);
       if (result === TRY_OTHERWISE) {
-        result = this.offerRange(buffer, next, messageLength, undefined); // APPENDED, which is 1
+        // On success this returns APPENDED, which is 1, so it also serves as the count of messages.
+        result = this.offerRange(buffer, next, messageLength, undefined);
       }
       if (result < 0) {
         return published > 0 ? published : result;
@@ -388,7 +403,7 @@ export abstract class Publication {
     if (result !== TRY_OTHERWISE) {
       return result;
     }
-    // A single offer returns APPENDED, which is 1.
+    // A successful single offer returns APPENDED, which is 1, so it also serves as the count of messages.
     const message = messages[from] as MessageParts[number];
     if (typeof message === 'string') {
       return this.#offerText(message, undefined);
@@ -413,7 +428,7 @@ export abstract class Publication {
     return this.turns.pass(this.#queue.offer(message, options));
   }
 
-  /** Whether a call of `offerAsync` waits, which an `offer` would overtake. @internal */
+  /** Whether a call of `offerAsync` is waiting. A call of `offer` would overtake it. @internal */
   get hasPendingOffers(): boolean {
     return !this.#queue.isEmpty;
   }
@@ -429,19 +444,19 @@ export abstract class Publication {
     const probe = (): true | undefined => {
       this.#ensureOpen();
       this.windowWatch.want();
-      // A driver shows the connection a moment before it sets the first limit. An offer in between would be
-      // back-pressured.
+      // Wait for the first limit too. A driver reports the connection a moment before it sets that limit, and an offer
+      // in between would be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
     await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);
   }
 
   /**
-   * Waits until all that was offered so far, also by pending calls of `offerAsync`, has reached the connected
-   * receivers. It need not have been read. Over IPC it is there as soon as it is published. A Java or C driver only
-   * tells that it has sent it.
+   * Waits until all messages offered so far have reached the connected receivers, including the messages of pending
+   * `offerAsync` calls. The subscribers need not have read them. Over IPC, a message has arrived as soon as it is
+   * published. With a Java or C driver, the wait ends once the driver has sent the messages.
    *
-   * @param options without `timeoutMs`, it gives up when the stream has not moved for `driverTimeoutMs`.
+   * @param options without `timeoutMs`, the wait gives up when the stream has not moved for `driverTimeoutMs`.
    * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver falls silent; CLOSED; the signal's reason.
    */
   flush(options: WaitOptions = {}): Promise<void> {
@@ -462,8 +477,8 @@ export abstract class Publication {
    * Closes the publication at once, and rejects pending calls of `offerAsync`. Other publications of this client to the
    * same stream stay open. Idempotent.
    *
-   * What is published is still delivered. The process stays alive for that, and closing the client waits for it. After
-   * `closeTimeoutNs` the error handler gets NOT_DELIVERED.
+   * Messages that are already published are still delivered. The process stays alive until then, and closing the client
+   * waits for the delivery. If it takes longer than `closeTimeoutNs`, the error handler gets NOT_DELIVERED.
    */
   close(): void {
     if (!this.closed) {
@@ -481,8 +496,8 @@ export abstract class Publication {
   }
 
   /**
-   * Removes a destination by its channel, or by the id that `addDestination` returned. With `aeronmd`, no message that
-   * is offered afterwards reaches it.
+   * Removes a destination by its channel, or by the id that `addDestination` returned. If the driver is `aeronmd`, no
+   * message that is offered afterwards reaches that destination.
    */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     await this.turns.pass(
@@ -514,7 +529,7 @@ export abstract class Publication {
   closeLocally(): void {
     this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;
-    shutWindow(this.log); // the fast path does not check `closed`
+    shutWindow(this.log); // This blocks the fast path, which does not check `closed`.
     this.#queue.close();
     this.windowWatch.close();
     this.#window.notify();
@@ -580,7 +595,7 @@ export abstract class Publication {
 
   #offerText(message: string, supplier: ReservedValueSupplier | undefined): number {
     const length = this.#text.encode(message);
-    const { buffer } = this.#text; // `encode` may have replaced it
+    const { buffer } = this.#text; // Read the buffer only now, because `encode` may have replaced it.
     const result = supplier === undefined ? this.offerShort(buffer, 0, length) : TRY_OTHERWISE;
     return result === TRY_OTHERWISE ? this.offerRange(buffer, 0, length, supplier) : result;
   }

@@ -7,7 +7,10 @@
 export interface SessionProxy {
   /** Identifies the session in every call of one authenticator. */
   readonly sessionId: number;
-  /** The name of the client's key in the peers file. Undefined on a channel without keys, and over IPC. */
+  /**
+   * The name of the client's security key in the peers file. Undefined on a channel without security keys, and over
+   * IPC.
+   */
   readonly keyName?: string | undefined;
   /**
    * Asks the client for more credentials.
@@ -28,17 +31,19 @@ export interface SessionProxy {
 }
 
 /**
- * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called again and again until they decide,
- * so a decision may wait for something outside. They must never block.
+ * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called repeatedly until they decide, so a
+ * decision can wait for an external system. They must never block.
  *
- * A method may be `async`: the client then waits for its promise. A throw or a rejected promise refuses the client,
- * also after `authenticate` in the same call. So does an `Error` as a result, or `false` as the result of a method that
- * receives credentials.
+ * A method may be `async`: the client then waits for its promise. The client is refused if a method throws or its
+ * promise rejects, even after `authenticate` in the same call. The client is also refused if a method returns an
+ * `Error`, or if a method that receives credentials returns `false`.
  *
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
-  /** A client wants to connect. Forget what you know about this id: a restarted server uses ids again. */
+  /**
+   * A client wants to connect. Drop any state that you have for this session id, because a restarted server reuses ids.
+   */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
   /** A client has answered a challenge. Further answers to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
@@ -65,7 +70,8 @@ export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
 // The client's side of authentication with an archive or a cluster.
 
 /**
- * Supplies what a client proves its identity with. The bytes mean something to the authenticator of the server only.
+ * Supplies the credentials with which a client proves its identity. Only the server's authenticator interprets the
+ * bytes.
  */
 export interface CredentialsSupplier {
   /** Credentials for the connect request. */
@@ -84,10 +90,13 @@ export const NULL_CREDENTIALS: CredentialsSupplier = Object.freeze({
 
 // Authentication by a fixed list of credentials.
 
-/** Credentials, and who shows them. */
+/** A principal, and the credentials with which it proves its identity. */
 export interface SimplePrincipal {
   readonly encodedPrincipal: Uint8Array;
-  /** What the client must send. Include the principal, since no two principals may have the same credentials. */
+  /**
+   * The credentials that the client must send. Make the principal's name a part of them, because no two principals may
+   * have the same credentials.
+   */
   readonly encodedCredentials: Uint8Array;
 }
 
@@ -129,7 +138,7 @@ export class SimpleAuthenticator implements Authenticator {
     }
   }
 
-  /** It never challenges, so there is nothing to answer. */
+  /** Does nothing, because this authenticator never sends a challenge. */
   onChallengeResponse(): void {}
 
   onChallengedSession(session: SessionProxy): void {
@@ -137,7 +146,7 @@ export class SimpleAuthenticator implements Authenticator {
   }
 }
 
-/** Not `slice`: that of a Buffer shares its memory. */
+/** Copies the bytes. It does not use `slice`, because the `slice` of a Buffer shares memory with the original. */
 function copyOf(name: string, bytes: Uint8Array): Uint8Array {
   const type = Object.prototype.toString.call(bytes);
   if (type !== '[object Uint8Array]') {
@@ -146,7 +155,7 @@ function copyOf(name: string, bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** Takes the same time wherever the bytes differ, so that credentials can't be guessed byte by byte. */
+/** Compares in constant time, so that an attacker can't guess credentials byte by byte from the timing. */
 function isSame(expected: Uint8Array, given: Uint8Array): boolean {
   let difference = expected.length ^ given.length;
   for (let i = 0; i < expected.length; i++) {

@@ -6,7 +6,7 @@ import type { Authenticator, SessionProxy } from './authenticator.ts';
 
 /** What a request to an archive is about. A field is undefined if the request does not name it. */
 export interface AuthorisationSubject {
-  /** The stream of the recording, or else the one that the request names. */
+  /** The stream id of the recording. If the request is about no recording, the stream id that the request names. */
   readonly streamId?: number | undefined;
   /** The channel that the request names: what to record, where to replay, or the archive to replicate from. */
   readonly channel?: string | undefined;
@@ -22,8 +22,9 @@ export interface AuthorisationService {
    * @param protocolId SBE schema id of the request: 101 for an archive.
    * @param actionId SBE template id of the request.
    * @param type a parameter of the request that narrows the question; undefined for most requests.
-   * @param encodedPrincipal who asks, as the authenticator said.
-   * @param subject only an archive gives it. It asks once for each recording that the request would read or change.
+   * @param encodedPrincipal the client's principal, as the authenticator has set it.
+   * @param subject what the request is about. Only an archive passes it, and calls this method once for each recording
+   * that the request would read or change.
    */
   isAuthorised(
     protocolId: number,
@@ -40,20 +41,21 @@ export const ALLOW_ALL: AuthorisationService = Object.freeze({ isAuthorised: () 
 /** Nobody may do anything. */
 export const DENY_ALL: AuthorisationService = Object.freeze({ isAuthorised: () => false });
 
-/** Allows or denies requests. What is left out covers everything. */
+/** A rule that allows or denies requests. A field that is left out matches every value. */
 export interface AuthorisationRule {
   readonly isAllowed: boolean;
   readonly protocolId: number;
   readonly actionId?: number;
-  /** Needs `actionId`. */
+  /** Limits the rule to requests with this `type`. A rule with a `type` also needs an `actionId`. */
   readonly type?: unknown;
   /** Whom the rule is for; everybody when left out. */
   readonly encodedPrincipal?: Uint8Array;
 }
 
 /**
- * Decides by rules. Rules for the principal come before rules for everybody, and a narrow rule before a wide one: type,
- * action, protocol. Of two equally narrow rules about a type the allowing one holds, of others the last one.
+ * Decides by a list of rules. Rules for the principal take precedence over rules for everybody. Then the narrowest rule
+ * wins: a rule for a type before one for an action, and that before one for a whole protocol. If two rules cover
+ * exactly the same requests, the last one wins, except that among rules for a type, an allowing rule wins.
  *
  *     new SimpleAuthorisationService([
  *       { protocolId: 101, isAllowed: true },
@@ -66,7 +68,7 @@ export class SimpleAuthorisationService implements AuthorisationService {
   readonly #rules: ReadonlyMap<string, boolean>;
   readonly #otherwise: AuthorisationService;
 
-  /** @param otherwise decides where no rule does. */
+  /** @param otherwise the service that decides if no rule matches. */
   constructor(rules: readonly AuthorisationRule[], otherwise: AuthorisationService = DENY_ALL) {
     const decisions = new Map<string, boolean>();
     for (const { encodedPrincipal, protocolId, actionId, type, isAllowed } of rules) {
@@ -115,7 +117,9 @@ function ruleKey(
 
 // Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal.
 
-/** The same service, but it never throws, and authorises only what `service` answers with `true`. */
+/**
+ * Wraps an authorisation service so that it never throws, and authorises a request only if `service` returns `true`.
+ */
 export function failClosed(service: AuthorisationService, onError: ErrorHandler): AuthorisationService {
   if (service === ALLOW_ALL) {
     return service;
@@ -125,7 +129,7 @@ export function failClosed(service: AuthorisationService, onError: ErrorHandler)
   };
 }
 
-/** The principal of a client for which no authenticator names one. */
+/** The principal of a client if no authenticator sets one: the name of its security key, or empty. */
 export function defaultPrincipal(identity: Identity): Uint8Array {
   return new TextEncoder().encode(keyNameOf(identity) ?? '');
 }
@@ -137,9 +141,9 @@ export interface AuthenticationDependencies {
 }
 
 /**
- * The authentication of one session. A client is admitted only after every call of the authenticator about it has
- * ended well, including the call that accepted it. A refusal is final. Each challenge allows one answer, and the
- * authenticator is not asked for a decision before that answer.
+ * The authentication of one session. A client is admitted only after all calls of the authenticator for this session
+ * have ended without an error, including the call that accepted the client. A refusal is final. Each challenge allows
+ * one answer, and the authenticator is not asked for a decision before that answer.
  */
 export class Authentication {
   readonly #dependencies: AuthenticationDependencies;
@@ -227,7 +231,11 @@ export class Authentication {
     }
   }
 
-  /** The other methods may pass on the result of `challenge`, whose `false` only means "not yet". */
+  /**
+   * Refuses the client if a method has returned an Error, or if a method that receives credentials has returned
+   * `false`. The other methods may return `false`, because they may pass on the result of `challenge`, where it only
+   * means "not yet".
+   */
   #checkResult(method: keyof Authenticator, result: unknown): void {
     if (result instanceof Error) {
       this.#fail(result);

@@ -22,11 +22,11 @@ export interface ConnectDependencies {
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Receives errors that no caller waits for. By default they are printed to standard error. */
   readonly errorHandler?: ErrorHandler | undefined;
-  /** Invoked while the client waits: for a media driver or a server that this thread runs. */
+  /** The invoker of a media driver or a server that runs in this thread. The client calls it while it waits. */
   readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
   /** Properties as read from a properties file. The environment takes precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Access to the operating system. By default that of `aeron`, or else Node. */
+  /** Access to the operating system. The default is the platform of `aeron`, or else Node's. */
   readonly platform?: Platform | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface ConnectConfig<Settings> {
   readonly settings: Settings;
   /** Access to the operating system. */
   readonly platform: Platform;
-  /** Undefined if the client has to connect its own. */
+  /** The Aeron client from the options. Undefined if this client must connect an Aeron client of its own. */
   readonly aeron: Aeron | undefined;
   /** Proves to the server who this client is. */
   readonly credentialsSupplier: CredentialsSupplier;
@@ -44,7 +44,7 @@ export interface ConnectConfig<Settings> {
   readonly errorHandler: ErrorHandler;
   /** Invoked while the client waits. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
-  /** @internal The name of its own Aeron client, if the settings have none. */
+  /** @internal The name for the Aeron client that this client connects itself, if the settings give no name. */
   readonly defaultClientName?: string;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes the changes of one counter wake a job. The counter can be exchanged for another. */
+/** Wakes a job whenever one counter changes. The watched counter can be replaced by another. */
 import { type CountersReader, counterWaitQueue, type Job, NULL_COUNTER_ID, type Watch } from '@aeron/core/internal';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 
@@ -9,7 +9,7 @@ interface Client {
 }
 
 export class CounterWatch {
-  /** The last argument of `follow`. A hot path compares with it first, to save the call. */
+  /** The counter id that was last passed to `follow`. A hot path compares with this field first, to avoid that call. */
   counterId: number | undefined = undefined;
   readonly #client: Client;
   readonly #job: Job | undefined;

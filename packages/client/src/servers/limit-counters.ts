@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The counters of the limits that an archive, a consensus module or a service enforces, and its limit on warnings. */
+/**
+ * Counters for the limits that an archive, a consensus module or a service enforces. This file also limits the warnings
+ * that one peer can cause.
+ */
 
 import {
   LIMIT_COUNTER_TYPE_ID,
@@ -15,7 +18,7 @@ import type { Counter } from '../conductor/counter.ts';
 
 export type LimitCounters<Owner extends LimitOwner> = Readonly<Record<LimitOf<Owner>, Counter>>;
 
-/** @param suffix of the labels, such as `clusterId=0`. */
+/** Adds a counter for each limit of `owner`. @param suffix the end of each label, such as `clusterId=0`. */
 export async function addLimitCounters<Owner extends LimitOwner>(
   aeron: Pick<Aeron, 'addCounter'>,
   owner: Owner,

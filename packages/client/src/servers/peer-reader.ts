@@ -22,49 +22,53 @@ import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-/** A peer with no more images than this never rests. */
+/** A peer rests, which means that polls skip it for a moment, only if it has more images than this. */
 const FEW_IMAGES = 16;
-/** About 25 times what it costs to find an image empty. */
+/**
+ * How long an idle peer is skipped, for each of its images. It is about 25 times the cost of polling an empty image.
+ */
 const REST_PER_IMAGE_NS = 5000;
 const MAX_REST_NS = 1_000_000;
 /** For this long after its last request, a peer counts as sending. */
 const SENDING_NS = 2_000_000;
 
 interface Peer {
-  /** Those that may have frames. */
+  /** The peer's images that may have unread frames. */
   readonly images: Image[];
-  /** The image that is read first in its next turn. */
+  /** The index of the image that is read first in the peer's next turn. */
   nextIndex: number;
   readonly restEnd: Int64Cell;
 }
 
 export class PeerReader {
   readonly #assembler: PeerAssembler;
-  /** See `wakes`. Undefined while all images are read in each poll. */
+  /**
+   * The job that polls this reader; see `wakes`. Undefined if signals are not used, so that each poll reads all images.
+   */
   #job: Job | undefined;
   /** For each image, the job that its signals wake. */
   readonly #listeners = new Map<Image, Job>();
   /** The subscription replaces this array whenever an image comes or goes. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
-  /** Those that may have frames. */
+  /** The peers that may have unread frames. */
   #peers: Peer[] = [];
   #nextIndex = 0;
   #sender: Peer | undefined;
   readonly #sendingEnd = new Int64Cell();
 
   /**
-   * @param handler gets whole messages.
-   * @param assembly limits the memory for incomplete messages.
+   * @param handler receives whole messages.
+   * @param assembly the quotas that limit the memory for incomplete messages.
    */
   constructor(handler: ControlledFragmentHandler, assembly: PeerQuotas, onError: ErrorHandler) {
     this.#assembler = new PeerAssembler(handler, assembly, onError);
   }
 
   /**
-   * Makes the subscription wake the job that polls this reader. It stays due while frames are left.
+   * Makes the subscription wake the job that polls this reader. The job stays due as long as unread frames are left.
    *
-   * @param job of a stage above 0.
+   * @param job the polling job. Its stage in the schedule must be above 0.
    * @cold
    */
   wakes(job: Job, subscription: Subscription): void {
@@ -79,10 +83,10 @@ export class PeerReader {
   }
 
   /**
-   * Use one reader for each subscription.
+   * Reads fragments from the peers in turn. Use one reader for each subscription.
    *
-   * @param nowNs if it is given, a peer whose many images were all empty rests for a moment while another peer is
-   * sending.
+   * @param nowNs the current time. If it is given, a peer whose many images were all empty is skipped for a moment
+   * while another peer is sending.
    * @returns the number of fragments read.
    */
   poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
@@ -111,13 +115,16 @@ export class PeerReader {
       if (count > 0) {
         this.#job.wake();
       } else {
-        this.#job.poll(); // the handler takes nothing at the moment
+        this.#job.poll(); // Frames are left, but the handler accepts none at the moment. Try again soon.
       }
     }
     return count;
   }
 
-  /** @returns whether an image has frames left. */
+  /**
+   * Removes the images and peers without unread frames from the lists to poll.
+   * @returns whether any image has frames left.
+   */
   #forgetIdle(): boolean {
     const peers = this.#peers;
     for (let i = peers.length - 1; i >= 0; i--) {
@@ -143,7 +150,9 @@ export class PeerReader {
     }
   }
 
-  /** As above, whoever was served first comes last in the next poll. */
+  /**
+   * Reads the images of one peer in turn. As with the peers, the image that was read first comes last in the next poll.
+   */
   #pollPeer(peer: Peer, fragmentLimit: number): number {
     const { images } = peer;
     const { onFragment } = this.#assembler;
@@ -218,10 +227,13 @@ export class PeerReader {
   }
 }
 
-// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity
-// reach their limit, its messages are completed one after the other, and its other images wait. So an honest client is
-// only slowed down. At the limit for all identities together, the identity that holds most loses an image. If images
-// waited there too, a few peers that never finish their messages could stop all long messages.
+// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of one identity
+// reach their limit, its messages are completed one at a time, while its other images wait. So an honest client is only
+// slowed down.
+//
+// When the limit for all identities together is reached, an image of the identity that holds the most memory is refused
+// instead. If images waited at that limit too, a few peers that never finish their messages could block all long
+// messages.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;
@@ -230,7 +242,7 @@ class PeerAssembler {
   readonly #builders = new Map<Image, BufferBuilder>();
   /** By identity: the one image that may complete its message beyond the limit. */
   readonly #overdrawn = new Map<string, Image>();
-  /** The images that have lost a message. Nothing that follows it may be delivered. */
+  /** The images that have lost a message. No later message of these images may be delivered. */
   readonly #broken = new Set<Image>();
 
   /**
@@ -297,7 +309,10 @@ class PeerAssembler {
     return action;
   }
 
-  /** @param limit of the builder before the last fragment. */
+  /**
+   * Passes a complete message to the delegate.
+   * @param limit the builder's limit before the last fragment was added. It is restored if the delegate aborts.
+   */
   #deliver(builder: BufferBuilder, limit: number, header: Header): ControlledAction {
     const action = this.#delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
     const image = header.context as Image;
@@ -336,13 +351,16 @@ class PeerAssembler {
     return overdrawn === undefined;
   }
 
-  /** No publication can send such a message. @cold */
+  /** Refuses an image whose message is longer than any publication can send. @cold */
   #refuseLong(image: Image): void {
     const maxLength = computeMaxMessageLength(image.termBufferLength);
     this.#refuse(image, `a message is longer than its term length allows: maxMessageLength=${maxLength}`);
   }
 
-  /** Frees the buffers that hold no message, and then the longest ones of the peers that hold most. @cold */
+  /**
+   * Frees memory. It first frees the buffers that hold no message. If that is not enough, it refuses the images with
+   * the largest buffers of the peers that hold the most. @cold
+   */
   #makeRoom(): void {
     const quotas = this.#quotas;
     for (const [image, { limit, nextTermOffset }] of this.#builders) {

@@ -21,13 +21,16 @@ export interface ResourceCalls<R> {
   remove(registrationId: number): void;
 }
 
-/** The driver refuses temporarily while an end point of the same channel is closing. */
+/**
+ * The pause before a temporarily refused request is repeated. The driver refuses temporarily while an endpoint of the
+ * same channel is closing.
+ */
 const RETRY_DELAY_NS = 20_000_000;
 const NO_HANDLERS: ImageHandlers = { availableImageHandler: null, unavailableImageHandler: null };
 
 export class PendingResource<R> {
   readonly #calls: ResourceCalls<R>;
-  /** Of the last request. It changes when a temporarily refused request is repeated. */
+  /** The registration id of the last request. It changes when a temporarily refused request is repeated. */
   registrationId: number;
   #retryAtNs: number | undefined;
 

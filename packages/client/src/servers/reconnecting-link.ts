@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the clients of archive and cluster share to keep a session open: one attempt to connect after the other, and a
- * new Aeron client if their own has lost its media driver.
+ * The reconnect logic that the clients of archive and cluster share. It makes one attempt to connect after another. If
+ * the client has an Aeron client of its own that has lost its media driver, it also replaces that Aeron client.
  */
 import { toError } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
@@ -13,7 +13,7 @@ const RETRY_DELAY_NS = 1_000_000_000;
 
 type Config = ConnectConfig<{ readonly aeronDirectoryName: string | undefined; readonly clientName: string }>;
 
-/** An attempt that throws has closed itself. */
+/** One attempt to open a session. If its `poll` throws, the attempt has already closed itself. */
 export interface ConnectAttempt<Opened> extends Connecting<Opened> {
   close(): void;
 }
@@ -33,11 +33,10 @@ export function ownAeronOptions(config: Config, signal?: AbortSignal) {
   };
 }
 
-/** It works only while its subclass calls `connect`. */
+/** The base class of a client that reconnects. It makes progress only while its subclass keeps calling `connect`. */
 export abstract class ReconnectingLink<Opened> {
   /**
-   * The client of the media driver. Unless the options have given it, an attempt to connect replaces one that has
-   * closed.
+   * The Aeron client. If it has closed, the next attempt to connect replaces it, unless it was passed in the options.
    */
   aeron: Aeron;
   /** No attempt begins or goes on before this time. */
@@ -51,19 +50,19 @@ export abstract class ReconnectingLink<Opened> {
     this.#config = config;
   }
 
-  /** Closes the Aeron client, unless the options have given it. */
+  /** Closes the Aeron client, unless it was passed in the options. */
   async closeOwnAeron(): Promise<void> {
     if (this.#config.aeron === undefined) {
       await this.aeron.close();
     }
   }
 
-  /** What it throws counts as a failed attempt. */
+  /** Starts an attempt to connect. If this method throws, that counts as a failed attempt. */
   protected abstract beginAttempt(): ConnectAttempt<Opened>;
 
   protected abstract onOpened(opened: Opened, nowNs: number): void;
 
-  /** The next attempt follows by itself. */
+  /** Called when an attempt has failed. The next attempt follows automatically. */
   protected abstract onAttemptFailed(error: Error): void;
 
   /** Lets a subclass put off the next attempt. */
@@ -71,7 +70,7 @@ export abstract class ReconnectingLink<Opened> {
     return true;
   }
 
-  /** The time at which `connect` has work that no wake-up announces. */
+  /** The next time at which `connect` must be called, even if no wake-up comes. */
   protected get nextConnectNs(): number {
     return this.#attempt?.nextPollNs ?? this.retryAtNs;
   }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a client of an archive or a cluster from the event loop. While something is awaited, every signal of its Aeron
- * client makes it poll. Otherwise only its own subscription does. It also polls at its next deadline.
+ * Polls a client of an archive or a cluster from the event loop. While a result is awaited, every signal of the Aeron
+ * client causes a poll. Otherwise only signals of the polled client's own subscription do. A poll also happens at the
+ * client's next deadline.
  */
 
 import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
@@ -9,14 +10,23 @@ import type { Aeron } from '../api/aeron.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
-/** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
+/**
+ * If the client can't be woken, this many polls without work run in consecutive turns of the event loop before polling
+ * slows down.
+ */
 const EAGER_ROUNDS = 100;
 /** The interval for retries, and for a subscription whose publisher wakes nobody. */
 const RETRY_INTERVAL_MS = 20;
-/** The application can make requests on a session directly. Their deadlines are found this late. */
+/**
+ * The longest pause between two polls. The application can make requests directly on a session, without telling the
+ * runner. The deadlines of such requests are noticed at most this late.
+ */
 const LONGEST_PAUSE_NS = 1_000_000_000;
 
-/** A `nextPollNs` for a retry whose obstacle can disappear without a wake-up. */
+/**
+ * A value for `nextPollNs` that asks for a poll after the retry interval. Use it if the reason for a retry can go away
+ * without a wake-up.
+ */
 export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
 /** The dependencies that a client needs to run in the event loop. */
@@ -32,9 +42,15 @@ export interface Polled {
   poll(): number;
   /** Whether somebody waits for a result. Only then the process stays alive. */
   readonly isAwaited: boolean;
-  /** Whether only its subscription can end the waits. Hundreds of such clients then do not all poll at each signal. */
+  /**
+   * Whether only messages on the client's subscription can end its waits. If so, other signals cause no poll, which
+   * matters when hundreds of clients share one Aeron client.
+   */
   readonly awaitsOnlyMessages?: boolean;
-  /** The time at which `poll` has work that no wake-up announces. A time in the past is treated as `RETRY_SOON`. */
+  /**
+   * The next time at which `poll` must be called, even if no wake-up comes. A time in the past is treated as
+   * `RETRY_SOON`.
+   */
   readonly nextPollNs: number;
   /** The subscription for unsolicited messages. Undefined while the client is not connected. */
   readonly subscription: Subscription | undefined;
@@ -47,7 +63,7 @@ export interface WaitLimits {
 }
 
 export class SessionRunner {
-  /** For each pending call of `until`: what probes again. */
+  /** For each pending call of `until`, the function that tests its condition again. */
   readonly #conditions = new Set<() => void>();
   readonly #polled: Polled;
   readonly #config: SessionRunnerConfig;
@@ -80,8 +96,8 @@ export class SessionRunner {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The wait has no job of its own. So a poll comes before each probe, and an answer that has arrived wins over the
-    // deadline.
+    // The wait has no job of its own, and probes only after each poll. So an answer that has already arrived is always
+    // seen before the deadline is checked.
     const afterNextPoll = {
       idled: (callback: () => void): boolean => {
         probeAgain = callback;
@@ -105,7 +121,10 @@ export class SessionRunner {
     }
   }
 
-  /** The conditions are checked a last time, and must throw then. */
+  /**
+   * Stops polling. The pending conditions are checked one last time, and their probes must throw then, so that their
+   * waits end.
+   */
   stop(): void {
     this.#isStopped = true;
     this.checkConditions();
@@ -150,12 +169,13 @@ export class SessionRunner {
   }
 
   /**
-   * While nothing is awaited, it waits only for its subscription, and lets the process end.
+   * Schedules the next poll after a poll without work. While no result is awaited, the runner waits only for the
+   * subscription, and does not keep the process alive.
    *
    * @returns whether to poll again at once.
    */
   #idle(): boolean {
-    // Both are replaced when the media driver restarts.
+    // Read `aeron` and `subscription` each time, because both are replaced when the media driver restarts.
     const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#polled;
     const waiter = this.#waiter;
     const isAwaited = this.#isAwaited;
@@ -180,7 +200,7 @@ function pollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
 }
 
-/** Whether agents must be invoked. No wake-up announces their work. */
+/** Whether this thread has agents that must be invoked. No wake-up announces their work, so the caller must poll. */
 export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): boolean {
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
@@ -220,7 +240,8 @@ export interface Connecting<Session> {
 }
 
 /**
- * Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal.
+ * Polls `connecting` until it returns a session. It polls after each completed step, after each signal of the Aeron
+ * client, and at each deadline. Rejects with the error that `poll` throws, or with the reason of the abort signal.
  */
 export function untilConnected<Session>(
   aeron: Aeron,

@@ -28,8 +28,8 @@ export function beginMessage(
 /**
  * Adds a fragment that is not the first.
  *
- * @returns whether the message is complete. Then the builder still expects this same fragment, so that it can be added
- * again after a controlled handler has aborted.
+ * @returns whether the message is complete. If so, the builder still expects this last fragment, so that the fragment
+ * can be added again if a controlled handler aborts.
  */
 export function continueMessage(
   builder: BufferBuilder,

@@ -91,7 +91,7 @@ export class BufferBuilder {
   /**
    * Appends `length` bytes from the payloads of adjacent fragments, and skips the frame headers between them.
    *
-   * @param fragmentLength of each payload; 0 for a single one.
+   * @param fragmentLength the length of each payload; 0 if there is only one fragment.
    * @internal
    */
   appendFragments(source: AtomicBuffer, sourceOffset: number, length: number, fragmentLength: number): void {
@@ -107,7 +107,8 @@ export class BufferBuilder {
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
     for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
-      // The length of the message is not known yet. The capacity tells whether this session sends long ones.
+      // Choose the copy function by the buffer's capacity, which shows whether this session sends long messages. The
+      // length of the current message is not known yet.
       if (target.capacity >= LONG_MESSAGE_LENGTH) {
         copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));
       } else {

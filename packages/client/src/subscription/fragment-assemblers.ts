@@ -124,7 +124,7 @@ export class ControlledFragmentAssembler {
   }
 }
 
-// Assembles fragmented messages of one image. As it has a single session, it needs no look-up by session.
+// Assembles fragmented messages of one image. An image has a single session, so no look-up by session is needed.
 
 /** As {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
 export class ImageFragmentAssembler {
@@ -168,8 +168,8 @@ export class ImageFragmentAssembler {
   }
 }
 
-// Assembles fragmented messages of one image for a controlled handler. As it has a single session, it needs no look-up
-// by session.
+// Assembles fragmented messages of one image for a controlled handler. An image has a single session, so no look-up by
+// session is needed.
 
 /**
  * As {@link ControlledFragmentAssembler}, for the fragments of one image.

@@ -33,7 +33,7 @@ export class Header {
   buffer: AtomicBuffer = NO_BUFFER;
   /** For an assembled message or a run: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
-  /** For a run of fragments: the payload length of each. Otherwise 0. See `Image.pollRuns`. @internal */
+  /** For a run of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollRuns`. @internal */
   runFragmentLength = 0;
 
   /** @internal */

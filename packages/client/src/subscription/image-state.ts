@@ -67,7 +67,8 @@ export interface ImageParameters {
 const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
-// Fields that polls read start with a value of their final type: see AtomicBuffer.
+// The fields that polls read have initial values, which tell V8 their types and so save type checks. AtomicBuffer does
+// the same.
 export abstract class ImageState {
   readonly subscription: ImageSubscription;
   readonly sessionId: number;
@@ -75,7 +76,7 @@ export abstract class ImageState {
   readonly correlationId: number;
   /** Address of the publisher as `ip:port`, or `aeron:ipc`. */
   readonly sourceIdentity: string;
-  /** Who publishes: the name of its key, else its address, or the local client. */
+  /** The identity of the publisher: the name of its security key, or else its address, or the local client. */
   readonly identity: Identity;
   /** Stream position at which this subscription has started to read. */
   readonly joinPosition: number;
@@ -88,7 +89,10 @@ export abstract class ImageState {
   readonly subscriberPositionId: number;
   /** @internal For the conductor. */
   readonly logBuffers: LogBuffers;
-  /** @internal Makes new data wake this client. An agent that waits for something else instead may close it. */
+  /**
+   * @internal The watch that wakes this client when the image has new data. An agent that is woken in another way may
+   * close it.
+   */
   dataWatch: Watch;
 
   /** @internal */
@@ -229,10 +233,10 @@ export abstract class ImageState {
 // How far a subscriber is behind the publisher. Not for the hot path.
 
 /**
- * Bytes of the stream after `position` that can be read, or can be read as soon as their writers commit them.
+ * The number of bytes after `position` that can be read now, or as soon as their writers commit them.
  *
- * The log of a publication on this machine has a tail that gives the answer. The log of a received image has none:
- * there the frames are walked up to the first gap.
+ * For a publication on this machine, the log's tail gives the answer. The log of an image that is received over the
+ * network has no tail, so its frames are walked up to the first gap.
  */
 function lagAt(logBuffers: LogBuffers, position: number): number {
   const { metadata, termLength, initialTermId } = logBuffers;

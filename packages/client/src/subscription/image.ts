@@ -36,7 +36,10 @@ const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
 /** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
 const WHOLE_MESSAGE = 0x0001c000;
-/** The same for a fragment that is neither the first nor the last, and the bit of the last. */
+/**
+ * The second header word of a fragment that is neither the first nor the last. `ENDS_MESSAGE` is the bit that marks the
+ * last fragment.
+ */
 const MIDDLE_FRAGMENT = 0x00010000;
 const ENDS_MESSAGE = 0x00004000;
 const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
@@ -48,19 +51,22 @@ export class Image extends ImageState {
   readonly #terms: readonly AtomicBuffer[];
   readonly #header: Header = NO_HEADER;
   #termBuffer: AtomicBuffer = NO_TERM;
-  /** Stream position at which that term begins. The initial value makes it a double from the start. */
+  /**
+   * The stream position at which the term in `#termBuffer` begins. The initial value makes V8 store the field as a
+   * double from the start.
+   */
   #termBeginPosition = -0.5;
   /** The same position as two int32 words. All positions inside a term have the same high word. */
   #termBeginLow = 0;
   #termBeginHigh = 0;
   /**
-   * Frames with another id are not read: the publisher has left this untethered subscriber behind, and has used the
-   * memory again.
+   * The id of the current term. A frame with another term id is not read. It means that the publisher has left this
+   * untethered subscriber behind, and has reused the memory.
    */
   #termId = 0;
   /**
-   * Bytes of that term that may be read: 0 before the first poll and after the image has stopped, otherwise the term
-   * length.
+   * The number of bytes of the current term that may be read. It is the term length, or 0 before the first poll and
+   * after the image has stopped.
    */
   #readableLength = 0;
   #isReadable = true;
@@ -103,8 +109,9 @@ export class Image extends ImageState {
   }
 
   /**
-   * As `boundedControlledPoll`, but the fragments of a message come as one run, apart from the last fragment. A run
-   * counts as one fragment, and its length is that of all its payloads. Only assemblers can read it.
+   * As `boundedControlledPoll`, but adjacent fragments of a message are passed in one call, as a run. The last fragment
+   * of a message is passed separately. A run counts as one fragment, and its length is the sum of its payload lengths.
+   * Only assemblers can read a run.
    *
    * @internal
    */
@@ -247,7 +254,7 @@ export class Image extends ImageState {
         const frameOffset = offset;
         const frameLength = loadInt32Acquire(words, frameOffset >> 2);
         if (!(frameLength > 0)) {
-          break; // also when the memory is unmapped
+          break; // No frame is there yet, or the memory has been unmapped.
         }
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
@@ -265,7 +272,7 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
-      // Runs even when the error handler throws: a fragment is never delivered twice.
+      // Publish the position even if the error handler throws, so that no fragment is delivered twice.
       if (offset > initialOffset) {
         this.#publishInTerm(termId, offset);
       }
@@ -342,7 +349,10 @@ export class Image extends ImageState {
     return fragmentsRead;
   }
 
-  /** The number of fragments from this one on that have its length, lie without a gap, and do not end the message. */
+  /**
+   * Counts the fragments of a run, starting with the fragment at `frameOffset`. They all have the same length, follow
+   * each other without a gap, and do not end the message.
+   */
   #runCount(frameOffset: number, frameLength: number, offsetLimit: number): number {
     const words = this.#termBuffer.int32;
     const limit = Math.min(offsetLimit, this.#readableLength - frameLength + 1);
@@ -433,20 +443,22 @@ export class Image extends ImageState {
       this.consumedWaitQueue.signal();
     }
     if ((changedBits & -this.termBufferLength) !== 0) {
-      // A poll that only passes the padding at the end of a term finds nothing. Its caller must not sleep yet.
+      // The position has entered a new term, which may have data. Signal that, because a poll that only skipped the
+      // padding at the end of a term returns 0, and its caller would go to sleep.
       this.dataWaitQueue.signal();
     }
   }
 
   /**
-   * Publishes a position in a term. Both arguments are small integers: a position would be boxed wherever V8 does not
-   * inline this.
+   * Publishes a position that is given as a term id and an offset. These are small integers, whereas a whole position
+   * would be allocated on the heap wherever V8 does not inline this method.
    */
   #publishInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
     const word = this.counterOffset >> 2;
     const low = (this.#termBeginLow + offset) | 0;
-    // Inside a term only the low word changes. The term may have changed if the handler has polled, too.
+    // Within one term, only the low word of the position changes. The term must be checked, because the handler may
+    // have polled this image too, and moved it to another term.
     if (
       termId === this.#termId &&
       offset < this.#readableLength &&

@@ -37,8 +37,8 @@ export interface MessagesOptions {
    */
   readonly endOnDisconnect?: boolean;
   /**
-   * How to wait for messages. By default the iterator sleeps until it is woken. With a Java or C process on the stream
-   * it polls.
+   * How to wait for messages. By default the iterator sleeps until it is woken. If a Java or C process takes part in
+   * the stream, the iterator polls instead.
    */
   readonly idleStrategy?: IdleStrategy;
 }
@@ -134,7 +134,10 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#end();
   }
 
-  /** A loop of new or ended iterations would never use up the turn of one of them. */
+  /**
+   * Serves `next` at the start of an iteration, and after its end. It goes through the client's shared `turns`: a loop
+   * over many short iterations would never use up the time budget of any one iterator, and would block the event loop.
+   */
   #nextAtEdge(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {
       this.#start();
@@ -153,7 +156,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Apart from `next`, because a closure makes every call of its function allocate. */
+  /** This is separate from `next`, because a closure inside `next` would make every call of `next` allocate. */
   #request(): Promise<IteratorResult<Message, undefined>> {
     return new Promise((resolve, reject) => {
       this.#requests.push({ resolve, reject });

@@ -33,7 +33,10 @@ export interface ReadMode {
   readonly copy: boolean;
   /** Whether fragments are assembled. If not, each fragment is a message. */
   readonly assemble: boolean;
-  /** Number of fragments that one image may deliver before the next one gets its turn, and that one `read` may take. */
+  /**
+   * The most fragments that one image may deliver before the next image gets its turn. It is also the most fragments
+   * that one `read` may take.
+   */
   readonly fragmentLimit: number;
 }
 
@@ -66,9 +69,9 @@ export class MessageReader {
   }
 
   /**
-   * Reserves the reader.
+   * Reserves the reader for one iteration.
    *
-   * @throws AeronError AERON while another owner has it, because both would invalidate each other's views.
+   * @throws AeronError AERON if another owner has reserved it. Two owners would invalidate each other's message views.
    */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
@@ -178,7 +181,7 @@ export class MessageReader {
     return undefined;
   }
 
-  /** A copy counts as read at once. A view counts as read with the next `read`. */
+  /** Marks a message as read. A copy counts as read at once. A view counts as read only with the next `read`. */
   #settle(image: Image, position: number, isCopy: boolean): void {
     if (isCopy) {
       image.advanceTo(position);

@@ -41,10 +41,10 @@ export class Message {
   #data: Buffer | undefined;
 
   /**
-   * For the iteration.
+   * Creates a message. Applications get their messages from an iteration instead.
    *
    * @param view holds the payload at `offset`.
-   * @param header of the frame; its values are copied.
+   * @param header the header of the frame. Its values are copied.
    * @internal
    */
   constructor(view: DataView, offset: number, length: number, header: Header, position: number) {
@@ -146,7 +146,10 @@ export class Message {
     return this.toString();
   }
 
-  /** The view also holds other messages, so its own bounds check is not enough. */
+  /**
+   * Checks a range against the payload, and returns its offset in the view. The view's own bounds check is not enough,
+   * because the view also holds other messages.
+   */
   #locate(offset: number, length: number): number {
     if (!(offset >= 0 && offset + length <= this.length)) {
       throwOutside(offset, length, this.length);
@@ -172,7 +175,8 @@ function copyOf(buffer: AtomicBuffer, offset: number, length: number): Buffer {
 // of its own.
 
 /**
- * The most that Node takes from its pool. Memory of the pool can't be transferred away from the other messages in it.
+ * The length of a shared block. It is the most that Node allocates from its buffer pool. Memory from that buffer pool
+ * can't be transferred to another thread, so one message can't take the block away from the other messages in it.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;
@@ -191,7 +195,7 @@ export function copyMessage(buffer: AtomicBuffer, offset: number, length: number
     blockOffset = 0;
   }
   const start = blockOffset;
-  blockOffset = (start + length + 7) & ~7; // aligned copies go word by word
+  blockOffset = (start + length + 7) & ~7; // Align to 8 bytes, so that the next payload can be copied word by word.
   block.putBytes(start, buffer, offset, length);
   return new Message(block.view, start, length, header, header.position);
 }

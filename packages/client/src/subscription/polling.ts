@@ -17,7 +17,8 @@ export interface PollingOptions {
   /** Maximum number of fragments per poll. Default 10. */
   readonly fragmentLimit?: number;
   /**
-   * How to wait for messages. By default it sleeps until it is woken. With a Java or C process on the stream it polls.
+   * How to wait for messages. By default the loop sleeps until it is woken. If a Java or C process takes part in the
+   * stream, the loop polls instead.
    */
   readonly idleStrategy?: IdleStrategy;
   /** Whether polling keeps the process alive. Default true. */

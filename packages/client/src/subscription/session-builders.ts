@@ -7,7 +7,7 @@ import { BufferBuilder } from './buffer-builder.ts';
 export class SessionBuilders {
   readonly #bySessionId = new Map<number, BufferBuilder>();
   readonly #initialBufferLength: number;
-  /** The result of the last search: fragments of one session come in a row. */
+  /** Caches the result of the last look-up, because the fragments of one session usually come in a row. */
   #last: BufferBuilder | undefined;
   #lastSessionId = 0;
 

@@ -152,7 +152,8 @@ export class Subscription {
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
     let fragmentsRead = 0;
-    // One call site, because V8 inlines only a limited amount of code.
+    // One loop handles the wrap-around, so that `poll` has a single call site. V8 inlines only a limited amount of
+    // code.
     for (let i = startIndex; i < startIndex + length && fragmentsRead < fragmentLimit; i++) {
       fragmentsRead += (images[i < length ? i : i - length] as Image).poll(handler, fragmentLimit - fragmentsRead);
     }
@@ -213,7 +214,7 @@ export class Subscription {
   }
 
   /**
-   * As `messages`, with an array of messages at a time: those that are available, at most `maxMessages`. For streams
+   * As `messages`, but yields an array of the available messages each time, with at most `maxMessages`. For streams
    * with many short messages this takes less than half the time. The messages are copies.
    *
    * @example

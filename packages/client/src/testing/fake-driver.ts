@@ -105,7 +105,8 @@ export class FakeDriver {
     const path = cncFilePath(FAKE_DIRECTORY);
     const length = computeCncFileLength(metadata, metadata.filePageSize);
     this.cnc = CncFile.create(this.platform.mapper.create(path, length, { sparse: true }), metadata);
-    this.cnc.pidNamespace = 1; // as in another container: the process id in `metadata` says nothing to clients
+    // Pretend to run in another container, so that clients ignore the process id in `metadata`.
+    this.cnc.pidNamespace = 1;
     this.ring = new ManyToOneRingBuffer(this.cnc.toDriver);
     this.transmitter = new BroadcastTransmitter(this.cnc.toClients);
     this.counters = new CountersManager(this.cnc.countersMetadata, this.cnc.countersValues, {

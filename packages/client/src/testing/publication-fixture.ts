@@ -83,7 +83,8 @@ export class PublicationFixture {
     });
     let before: number;
     do {
-      before = this.image.position; // padding moves the position without a fragment
+      // Compare positions and not fragment counts, because padding moves the position without a fragment.
+      before = this.image.position;
       this.subscriptions.subscription.poll(assembler.onFragment, 100);
     } while (this.image.position > before);
     this.#cleanUpTo(this.image.position);

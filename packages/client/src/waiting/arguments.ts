@@ -38,8 +38,9 @@ export function checkCounter(typeId: number, key: Uint8Array, label: string): vo
 }
 
 /**
+ * Reads and checks the option `timeoutMs`.
  * @returns the timeout in ms, if there is one.
- * @throws AeronError INVALID_ARGUMENT, because a timeout of NaN would wait for ever.
+ * @throws AeronError INVALID_ARGUMENT if it is negative or NaN. A timeout of NaN would wait for ever.
  */
 export function timeoutOf(options: WaitOptions): number | undefined {
   const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);

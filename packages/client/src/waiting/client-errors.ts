@@ -27,8 +27,8 @@ export class RegistrationError extends AeronError {
   readonly errorCodeValue: number;
 
   /**
-   * For the conductor, on ON_ERROR. The category prefix is removed from the driver's message.
-   * RESOURCE_TEMPORARILY_UNAVAILABLE is a warning, all other codes are errors.
+   * The conductor creates this error when the driver sends ON_ERROR. The category prefix is removed from the driver's
+   * message. RESOURCE_TEMPORARILY_UNAVAILABLE is a warning, and all other codes are errors.
    */
   constructor(correlationId: number, errorCodeValue: number, driverMessage: string, options: AeronErrorOptions = {}) {
     const category: ErrorCategory = errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE ? 'WARN' : 'ERROR';
@@ -57,7 +57,7 @@ export class DriverTimeoutError extends AeronError {
   }
 }
 
-/** The driver has closed in order. Whoever runs it knows why. */
+/** The driver has shut down in an orderly way, and has not crashed. */
 export class DriverShutdownError extends DriverTimeoutError {}
 
 /**
@@ -99,7 +99,7 @@ export class ChannelEndpointError extends AeronError {
   /** Id of the counter with the status of the endpoint. */
   readonly statusIndicatorId: number;
 
-  /** For the conductor, on ON_ERROR with the code CHANNEL_ENDPOINT_ERROR. */
+  /** The conductor creates this error when the driver sends ON_ERROR with the code CHANNEL_ENDPOINT_ERROR. */
   constructor(statusIndicatorId: number, message: string, options: AeronErrorOptions = {}) {
     super('CHANNEL_ENDPOINT', `${message}, statusIndicatorId=${statusIndicatorId}`, options);
     this.statusIndicatorId = statusIndicatorId;

@@ -42,7 +42,8 @@ export class ClientGuard {
   }
 
   /**
-   * @returns false while the client is closing, because that closes all resources anyway.
+   * Whether the application may release a resource now.
+   * @returns false once the client is closing, because the client then closes all its resources anyway.
    * @throws AeronError REENTRANT_CALL.
    */
   mayRelease(): boolean {

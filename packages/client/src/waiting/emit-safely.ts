@@ -15,7 +15,8 @@ export function emitSafely<Events extends Record<keyof Events, unknown[]>, E ext
   event: E,
   ...args: Events[E]
 ): boolean {
-  // A copy of the list. It contains the wrappers that remove the listeners of `once`.
+  // `rawListeners` returns a copy of the list. For a listener added with `once`, it has the wrapper that removes the
+  // listener when called.
   const listeners = (emitter as EventEmitter).rawListeners(event) as AnyListener[];
   for (const listener of listeners) {
     try {

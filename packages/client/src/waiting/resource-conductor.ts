@@ -15,7 +15,10 @@ export interface WaitOptions {
   readonly timeoutMs?: Duration;
 }
 
-/** A destination is a channel. REMOVE_DESTINATION also accepts its registration id. */
+/**
+ * A request to add or remove a destination. The destination is given as a channel. REMOVE_DESTINATION also accepts the
+ * destination's registration id.
+ */
 export type DestinationChange = readonly [
   command: 'ADD_DESTINATION' | 'REMOVE_DESTINATION' | 'ADD_RCV_DESTINATION' | 'REMOVE_RCV_DESTINATION',
   resourceRegistrationId: number,
@@ -43,7 +46,10 @@ export interface ResourceConductor {
   service(): number;
   /** @returns the correlation id, which is also the registration id of an added destination. */
   changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
-  /** Without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  /**
+   * As `changeDestination`, without waiting for the driver.
+   * @returns the correlation id, for `aeron.isCommandActive`.
+   */
   asyncChangeDestination(change: DestinationChange): number;
 }
 

@@ -30,18 +30,24 @@ export class WaitSchedule {
   /** Undefined if the driver wakes nobody. */
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
-  /** Any event of the driver, any image, and the window of any publication that has refused an offer. */
+  /**
+   * The wake source for everything in this client. It is notified by each event of the driver, by new data in any
+   * image, and by a new limit for any publication that has refused an offer.
+   */
   readonly anything: WakeSource;
   readonly turns: Turns;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
-  /** For each watch of the agent that runs the client: what moves it to the job that it belongs to now. */
+  /**
+   * One function for each watch of the agent that runs the client. It moves the watch to the right job after a source's
+   * `agentJob` has changed.
+   */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
-  /** The immediate that runs the next pass. */
+  /** The handle of the immediate (as in `setImmediate`) that runs the next pass. */
   #turn: unknown;
   #isTurnHeld = false;
-  /** Whether a job has asked during this pass that the next one keep the process alive. */
+  /** Whether a job has asked, during this pass, that the process stay alive for the next pass. */
   #wantsHeldTurn = false;
   /** The number of sleeping waiters that keep the process alive. */
   #holdCount = 0;
@@ -64,7 +70,7 @@ export class WaitSchedule {
     this.anything = new WakeSource(this);
   }
 
-  /** Claims the wake pipe on first use. */
+  /** Whether other threads can wake this client. The first use claims the wake pipe. */
   get canBeWoken(): boolean {
     if (!this.#isStarted) {
       this.#start();
@@ -72,7 +78,10 @@ export class WaitSchedule {
     return this.#sleeper.wakePipe !== undefined;
   }
 
-  /** Makes a wait queue wake those who sleep on `source` or on `anything`, and the agent that runs the client. */
+  /**
+   * Watches a wait queue. Its signals wake the waiters that sleep on `source` or on `anything`, and the agent that runs
+   * the client.
+   */
   watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
     const own = source?.watch(waitQueue, kind);
     const common = this.anything.watch(waitQueue, kind);
@@ -91,7 +100,7 @@ export class WaitSchedule {
     };
   }
 
-  /** For a source whose `agentJob` has changed. */
+  /** Moves the agent's watches to the right job. Call it when the `agentJob` of a source has changed. */
   reroute(changed: WakeSource): void {
     for (const route of this.#agentRoutes) {
       route(changed);
@@ -101,7 +110,7 @@ export class WaitSchedule {
   /**
    * Makes a job due.
    *
-   * @param keepAlive whether the process stays alive for its visit. If not, the visit can be a millisecond late.
+   * @param keepAlive whether the process stays alive until the job has run. If not, the job can run a millisecond late.
    */
   visitSoon(job: Job, keepAlive: boolean): void {
     if (this.#isInPass) {
@@ -112,13 +121,14 @@ export class WaitSchedule {
     job.wake();
   }
 
-  /** Makes a job due with the timer that fires after this many whole milliseconds. */
+  /** Makes a job due after `delayMs`, which is a whole number of milliseconds. */
   visitAfter(job: Job, delayMs: number): void {
-    // A timer can fire early. With the exact time, the job would then wait for one more timer.
+    // Subtract half a millisecond, because a timer can fire early. With the exact time, the job would then have to wait
+    // for a second timer.
     job.wakeAt(this.platform.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
   }
 
-  /** Closes a job, and takes back the callbacks of the event loop that no other job needs. */
+  /** Closes a job, and cancels the immediate and the timer if no other job needs them. */
   remove(job: Job): void {
     job.close();
     if (!this.schedule.isDue) {
@@ -130,7 +140,10 @@ export class WaitSchedule {
     this.#planNextPass();
   }
 
-  /** Offers the core to other threads, once in a pass. Otherwise 100 spinning loops would give it away 100 times. */
+  /**
+   * Offers the CPU core to other threads, at most once per pass. Otherwise 100 spinning loops would yield the core 100
+   * times.
+   */
   yieldCore(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
@@ -144,7 +157,7 @@ export class WaitSchedule {
     this.#planNextPass();
   }
 
-  /** Releases the wake pipe. Whoever still waits, polls from now on. */
+  /** Releases the wake pipe. The remaining waiters poll from now on. */
   close(): void {
     this.#watches.isArming = false; // the memory of the wait queues is about to be unmapped
     this.#sleeper.fireAll();
@@ -184,7 +197,10 @@ export class WaitSchedule {
     }
   }
 
-  /** Without a wake pipe all waiters poll, so they need no sweep. */
+  /**
+   * The time of the next pass if nothing signals. It includes the sweep only if there is a wake pipe. Without one, all
+   * waiters poll, so no wake-up can be lost.
+   */
   get #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;
     return this.#sleeper.wakePipe === undefined ? nextDeadlineNs : Math.min(nextDeadlineNs, nextSweepNs);
@@ -192,8 +208,8 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    // The pass after an exception only completes the one that was cut short, so the jobs that are due may need one
-    // more.
+    // A pass after an exception only completes the pass that was cut short. Jobs that are due may need a further pass,
+    // so keep the process alive for that.
     this.#wantsHeldTurn = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
@@ -212,8 +228,8 @@ export class WaitSchedule {
   }
 
   /**
-   * Afterwards either a pass follows at once, or the next signal wakes this thread and the timer covers the next
-   * deadline.
+   * Arranges the next pass. Either that pass follows at once, or the thread sleeps until the next signal, with the
+   * timer set for the next deadline.
    */
   #planNextPass(): void {
     if (this.#isInPass) {
@@ -265,9 +281,9 @@ interface Sleeping {
 }
 
 /**
- * What a `Waiter` can sleep on: a subscription, the window of a publication, or anything of a client. Its wait queues
- * belong to one job. They are armed only for a waiter that sleeps, so a producer pays nothing for a consumer that is
- * busy or polls by itself.
+ * Something that a `Waiter` can sleep on: a subscription, the window of a publication, or all events of a client. The
+ * source's wait queues belong to one job. They are armed only while a waiter sleeps, so a producer pays nothing for a
+ * consumer that is busy or polls by itself.
  */
 export class WakeSource {
   readonly waits: WaitSchedule;
@@ -275,7 +291,7 @@ export class WakeSource {
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
-  /** Whether one of its producers wakes nobody, as of the last attempt to arm the wait queues. */
+  /** Whether the source has a producer that sends no wake-ups. It is updated at each attempt to arm the wait queues. */
   hasSilentProducer = false;
   readonly #sleeping: Sleeping[] = [];
   /** Exists while the source has wait queues. */
@@ -285,7 +301,7 @@ export class WakeSource {
     this.waits = waits;
   }
 
-  /** Makes a wait queue wake only those who sleep on this source. */
+  /** Watches a wait queue. Its signals wake only the waiters that sleep on this source. */
   watch(waitQueue: WaitQueue, kind: WatchKind = 'standing'): Watch {
     const job = this.#job ?? this.#addJob();
     const watch = job.watch(waitQueue, kind);
@@ -297,15 +313,16 @@ export class WakeSource {
           this.#job = undefined;
           this.hasSilentProducer = false;
           this.waits.remove(job);
-          this.notify(); // a waiter may have relied on a visit of this job
+          this.notify(); // A sleeping waiter may have relied on the removed job to wake it.
         }
       },
     };
   }
 
   /**
-   * For an agent that runs the client: makes the wait queues of this source wake a job of the agent. The job of
-   * `WaitSchedule.anything` gets the events of the driver, and the wait queues of all sources without such a job.
+   * Makes the wait queues of this source wake `job`, which belongs to the agent that runs the client. The job that is
+   * set for `WaitSchedule.anything` is woken by the driver's events, and by the wait queues of all sources that have no
+   * job of their own.
    */
   wakes(job: Job | undefined): void {
     this.agentJob = job;
@@ -314,9 +331,10 @@ export class WakeSource {
   }
 
   /**
-   * Makes sure that `notify` follows any new work. If a wait queue is not armed, the next pass arms it and notifies.
+   * Makes sure that the source is notified of any new work. If a wait queue is not armed, the next pass arms it, and
+   * notifies the source.
    *
-   * @param pollIntervalMs when to notify if a producer wakes nobody.
+   * @param pollIntervalMs if a producer sends no wake-ups, the source is notified after this time instead.
    */
   expectSignal(pollIntervalMs: number): void {
     const job = this.#job;
@@ -348,7 +366,10 @@ export class WakeSource {
     }
   }
 
-  /** Call it after a change that no wait queue announces, such as a new image. */
+  /**
+   * Wakes the sleeping waiters and the agent's job. Call it after a change that no wait queue announces, such as a new
+   * image.
+   */
   notify(): void {
     this.agentJob?.wake();
     this.#wakeSleeping();
@@ -356,7 +377,7 @@ export class WakeSource {
 
   #wakeSleeping(): void {
     this.version = (this.version + 1) & 0x3fffffff;
-    // Each waiter removes itself.
+    // Iterate backwards, because each waiter removes itself from the list.
     for (let i = this.#sleeping.length - 1; i >= 0; i--) {
       this.#sleeping[i]?.wake();
     }
@@ -372,7 +393,8 @@ export class WakeSource {
       return 0;
     };
     const job = this.waits.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsResting: true });
-    // Arming claims the wake pipe. `canBeWoken` comes first, so that somebody listens to it.
+    // Read `canBeWoken` before arming. Arming would claim the wake pipe too, but only `canBeWoken` also starts
+    // listening to it.
     job.isWatching = this.#sleeping.length > 0 && this.waits.canBeWoken;
     this.#job = job;
     return job;

@@ -22,14 +22,17 @@ import { closedError } from './client-guard.ts';
 import type { ResourceConductor } from './resource-conductor.ts';
 import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
-/** Limit for strategies that never yield, such as busy spinning. */
+/**
+ * The most polls in a row without a turn of the event loop. It limits strategies that never yield, such as busy
+ * spinning.
+ */
 const MAX_IDLE_ROUNDS = 64;
 const SHORTEST_PAUSE_MS = 1;
 const NO_VERSION = -1;
 
 /**
- * For a producer that wakes nobody: poll again directly a few times, then once per turn of the event loop for about a
- * millisecond, then once per millisecond.
+ * The backoff that is used if a producer sends no wake-ups. It polls again directly a few times, then once per turn of
+ * the event loop for about a millisecond, and then once per millisecond.
  */
 const DEFAULT_LIMITS = {
   maxSpins: 10,
@@ -39,12 +42,13 @@ const DEFAULT_LIMITS = {
 } as const;
 
 export interface WaiterOptions {
-  /** Polls by this strategy, and is not woken. */
+  /** If given, the loop polls as this strategy says, and does not wait to be woken. */
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
   /**
-   * Turns of the event loop with a poll each before it polls once per millisecond, if nobody wakes it. Default 1000.
+   * If the loop can't be woken, it polls once per turn of the event loop for this many turns, and then once per
+   * millisecond. Default 1000.
    */
   readonly eagerTurns?: number;
   /** Whether the loop also waits for something that nobody signals. Default false. */
@@ -52,9 +56,9 @@ export interface WaiterOptions {
 }
 
 /**
- * Polls may follow each other directly for about a millisecond. Then other work of the event loop gets its turn. An
- * idle loop spins briefly, and then sleeps until its source is notified. The owner must call `cancel` when the loop
- * ends.
+ * Decides when one polling loop polls next. A busy loop may poll without a break for about a millisecond. Then other
+ * work of the event loop gets its turn. An idle loop spins briefly, and then sleeps until its source is notified. The
+ * owner must call `cancel` when the loop ends.
  */
 export class Waiter {
   readonly #clock: Clock;
@@ -72,7 +76,10 @@ export class Waiter {
   /** While a callback is scheduled: whether it waits for the next pass, for a signal, or for the end of a pause. */
   #state: 'due' | 'sleeping' | 'polling' = 'due';
   #keepAlive: boolean;
-  /** `keepAlive` at the start of this turn. A caller that has got its answer often calls again at once. */
+  /**
+   * The value of `keepAlive` at the start of this turn. It still counts during the turn, because a caller that has just
+   * got its answer often calls again at once.
+   */
   #wasKeptAlive = false;
   #idleRounds = 0;
   #workCount = 0;
@@ -99,8 +106,8 @@ export class Waiter {
   }
 
   /**
-   * Replaces what ends its sleep. Set it while no callback is scheduled, and before `wakeAt`. The loop then polls once
-   * more.
+   * Replaces the source on which the loop sleeps. Set it while no callback is scheduled, and before `wakeAt`. The loop
+   * then polls once more before it sleeps.
    */
   set source(source: WakeSource) {
     if (source !== this.#source) {
@@ -159,7 +166,8 @@ export class Waiter {
       return this.#followStrategy(callback);
     }
     if (source.hasSilentProducer) {
-      source.expectSignal(SHORTEST_PAUSE_MS); // finds out when that producer has gone
+      // Keep trying to arm the wait queues, to find out when the silent producer has gone.
+      source.expectSignal(SHORTEST_PAUSE_MS);
       return this.#followStrategy(callback);
     }
     if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.goOn()) {
@@ -170,9 +178,9 @@ export class Waiter {
   }
 
   /**
-   * As `idled`, but without a spin or an idle strategy. Call it only if the client can be woken.
+   * As `idled`, but sleeps at once, without a spin or an idle strategy. Call it only if the client can be woken.
    *
-   * @param pollIntervalMs the longest sleep if a producer wakes nobody.
+   * @param pollIntervalMs the longest sleep if a producer sends no wake-ups.
    */
   sleep(callback: () => void, pollIntervalMs = SHORTEST_PAUSE_MS): boolean {
     const source = this.#source;
@@ -226,7 +234,7 @@ export class Waiter {
     (this.#job ?? this.#addJob()).wakeAt(deadlineNs);
   }
 
-  /** Calls the scheduled callback before it returns. */
+  /** Calls the scheduled callback now, synchronously. */
   runNow(): void {
     const callback = this.#callback;
     if (callback !== undefined) {
@@ -236,7 +244,10 @@ export class Waiter {
     }
   }
 
-  /** Call this when work is expected soon. If nobody will signal it, the idle strategy starts again. */
+  /**
+   * Call this when work is expected soon. If the loop is polling instead of waiting for a signal, its idle strategy
+   * starts again from the shortest pause.
+   */
   expectWork(): void {
     const callback = this.#callback;
     this.#strategy.reset();
@@ -256,7 +267,7 @@ export class Waiter {
     }
   }
 
-  /** For the schedule: begins a turn. */
+  /** Called by the schedule. It begins a new turn of the loop, and runs the scheduled callback. */
   doWork(): number {
     const callback = this.#callback;
     if (callback !== undefined) {
@@ -270,7 +281,7 @@ export class Waiter {
       this.#turnStartNs = this.#lastReadNs = this.#clock.nanoTime();
       callback();
     }
-    return 0; // the callback has asked for its next visit, if it wants one
+    return 0; // Report no work, because the callback itself has scheduled the next visit if it needs one.
   }
 
   #followStrategy(callback: () => void): boolean {
@@ -356,7 +367,8 @@ export function waitUntil<T>(
         } else {
           waiter.wakeAt(timeout?.deadlineNs ?? Number.POSITIVE_INFINITY);
           if (waiter.idled(attempt)) {
-            // Not directly: a later probe may run the client, and the caller may be one of its handlers.
+            // Probe again in a microtask, and not directly. A repeated probe may run the client's duty cycle, and the
+            // caller may be inside one of the client's handlers.
             queueMicrotask(attempt);
           }
         }
@@ -369,8 +381,8 @@ export function waitUntil<T>(
   });
 }
 
-// Waits on the event loop until a condition of a resource holds. A client that the application invokes is serviced
-// meanwhile, once per millisecond.
+// Waits on the event loop until a condition of a resource holds. If the application normally runs the client's duty
+// cycles, the wait runs one per millisecond.
 
 /** Options of a wait. */
 export interface EventWaitOptions {

@@ -34,9 +34,12 @@ export function cncFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/cnc.dat`;
 }
 
-/** Java Aeron's term lengths need a file system of at least this many bytes. */
+/** Java Aeron's default term lengths need a file system of at least this many bytes. */
 const ROOMY_SPACE = 2 ** 30;
-/** With terms of this fraction of the space, about 16 logs fit beside the CnC file. */
+/**
+ * On a small file system, the term length is the total space divided by this number. About 16 logs then fit beside the
+ * CnC file.
+ */
 const TERMS_PER_SPACE = 64;
 const FITTING_TERM_MIN_LENGTH = 64 * 1024;
 

@@ -120,7 +120,10 @@ export class CncFile {
     this.#mapped.sync();
   }
 
-  /** Gives back the pages that hold only zeros. For a driver that has ended: the content stays, for tools to read. */
+  /**
+   * Frees the pages that hold only zeros. It is for a driver that has ended. The content does not change, so tools can
+   * still read the file.
+   */
   discardEmptyPages(pageSize: number): void {
     const mapped = this.#mapped;
     const bytes = Buffer.from(mapped.memory, mapped.memoryOffset, mapped.length);
@@ -185,7 +188,8 @@ export function mapCncFile(
 }
 
 /**
- * The process that has created a CnC file, also one that is not ready. Its `pid` is 0 until the driver has written it.
+ * Reads which process has created a CnC file, even if the file is not ready yet. `pid` is 0 until the driver has
+ * written it.
  */
 export function readCncCreator(
   mapper: FileMapper,

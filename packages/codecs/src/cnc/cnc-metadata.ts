@@ -33,7 +33,7 @@ export const CNC_VERSION: number = composeVersion(0, 2, 0);
 /** Page size for files of old drivers, which do not store it. */
 const DEFAULT_FILE_PAGE_SIZE = 4096;
 
-/** In bytes. */
+/** The lengths of the buffers in the CnC file, in bytes. */
 export interface CncBufferLengths {
   /** Ring buffer with its trailer. */
   readonly toDriverBufferLength: number;
@@ -94,7 +94,7 @@ export function checkCncVersion(fileVersion: number): void {
 }
 
 /**
- * A client needs a driver that supports all commands of the client.
+ * Checks that a client can use the driver of a CnC file. The driver must support all commands of the client.
  *
  * @throws AeronError CNC_VERSION when the major version differs or the minor version is older.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether a driver is running in a directory, and asks it to shut down. As in Java Aeron, the heartbeat in
- * the CnC file decides. If its process has provably ended, nobody has to wait until the heartbeat is too old.
+ * Checks whether a driver is running in a directory, and asks it to shut down. As in Java Aeron, the heartbeat in the
+ * CnC file decides whether the driver is running. But if the driver's process has provably ended, there is no need to
+ * wait until the heartbeat is too old.
  */
 import {
   AeronError,
@@ -88,12 +89,13 @@ export async function mapExistingCncFile(
       }
     }
     const { pid, startTimestampMs, state } = findCreator(platform, path);
-    // Another driver may have replaced the file meanwhile. It gets the whole timeout.
+    // Another driver may have replaced the file meanwhile. The timeout then starts again for the new driver.
     if (awaited?.startTimestampMs !== startTimestampMs) {
       awaited = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
     const isOverdue = platform.clock.nanoTime() > awaited.deadlineNs;
-    // An unknown process that gives no sign of life counts as ended, as it does when its heartbeat is too old.
+    // If the state of the process is unknown, it counts as ended after the timeout, just as it would with a heartbeat
+    // that is too old.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
     }
@@ -109,8 +111,8 @@ export async function mapExistingCncFile(
 }
 
 /**
- * The process of a driver that is not ready. One with our own id can be a predecessor, because containers repeat their
- * ids.
+ * Finds the process that has created a CnC file which is not ready yet, and tells whether it is alive. If it has our
+ * own process id, its state is unknown: containers reuse process ids, so it can be a predecessor of this process.
  */
 function findCreator(
   { files, host, mapper }: DriverActivityPlatform,

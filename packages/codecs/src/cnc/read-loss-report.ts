@@ -27,7 +27,7 @@ export interface StreamLoss {
   readonly source: string;
 }
 
-/** In the order of the first loss. */
+/** Returns the losses of all streams, in the order of each stream's first loss. */
 export function readLossReport(report: AtomicBuffer): StreamLoss[] {
   const losses: StreamLoss[] = [];
   const entry = new LossReportEntryFlyweight();

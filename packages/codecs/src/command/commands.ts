@@ -80,8 +80,8 @@ export function commandById(id: number): Rows | undefined {
 // The version of the control protocol, and what older drivers do not support.
 
 /**
- * The driver publishes it in the system counter CONTROL_PROTOCOL_VERSION. Older drivers publish nothing, which reads as
- * 0.
+ * The version of the control protocol. The driver publishes it in the system counter CONTROL_PROTOCOL_VERSION. Older
+ * drivers publish nothing, which reads as 0.
  */
 export const CONTROL_PROTOCOL_VERSION: number = composeVersion(1, 0, 0);
 
@@ -98,14 +98,14 @@ export interface DriverVersions {
 }
 
 /**
- * Since this release REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Control protocol 1.0.0 came
- * later.
+ * The release since which REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Control protocol 1.0.0 came
+ * later, so the protocol version alone does not identify all such drivers.
  */
 const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 
 /**
- * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 take the first
- * for the removal of a destination, and do not answer the second.
+ * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 mistake
+ * REJECT_IMAGE for the removal of a destination, and do not answer REMOVE_DESTINATION_BY_ID.
  *
  * @returns the problem, or undefined.
  */

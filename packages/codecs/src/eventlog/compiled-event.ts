@@ -15,8 +15,8 @@ export interface CompiledField {
 }
 
 /**
- * A part of a record of releases up to 1.52. We write no such records, but the lines of those releases show their
- * length.
+ * A part of an event record in the format of Java Aeron up to 1.52. We write no such records. But the text lines of
+ * those releases show the record's length, so we need the parts to compute it.
  */
 export type ClassicPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }

@@ -39,7 +39,9 @@ const DIRECTORY_LENGTH = 1024;
 const DIRECTORY_PATH_OFFSET = 16;
 /** Maximum length of a directory path in bytes. */
 const MAX_EVENT_DIRECTORY_LENGTH = DIRECTORY_LENGTH - DIRECTORY_PATH_OFFSET;
-/** Maximum number of drivers per process that commands can find. Further drivers also log events. */
+/**
+ * The maximum number of drivers per process that requests to switch events can reach. Further drivers still log events.
+ */
 const MAX_EVENT_DIRECTORIES = 16;
 const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGTH;
 
@@ -102,7 +104,7 @@ export class EventMemory {
     this.ring = new ManyToOneRingBuffer(new AtomicBuffer(shared, RING_OFFSET));
   }
 
-  /** Changes with the enabled events. */
+  /** A number that changes whenever the enabled events or the flags change. */
   get generation(): number {
     return this.#words.getInt32Volatile(GENERATION_OFFSET);
   }

@@ -44,7 +44,10 @@ export class EventSource<R extends EventRows> {
   #generation = -1;
   #flags = 0;
 
-  /** For `openEvents`. @param memory if undefined, all events stay disabled. */
+  /**
+   * Don't call this directly; use `openEvents` or `findEvents`.
+   * @param memory if undefined, all events stay disabled.
+   */
   constructor(table: EventTable<R>, memory?: EventMemory, clock?: Pick<Clock, 'nanoTime'>) {
     this.#table = table;
     this.#memory = memory;

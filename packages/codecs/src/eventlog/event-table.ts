@@ -7,9 +7,9 @@
  */
 
 /**
- * The type of a field. `i8`, `i32` and `i64` are the same in CBOR, and count differently in the lengths that lines of
- * releases up to 1.52 show. `frame`, `command` and `sbe` are complete messages: a UDP frame, a message between client
- * and driver, an SBE message.
+ * The type of a field. `i8`, `i32` and `i64` are encoded alike in CBOR. They differ only in the record length that text
+ * lines show in the format of Java Aeron up to 1.52. `frame`, `command` and `sbe` are complete messages: a UDP frame, a
+ * message between client and driver, and an SBE message.
  */
 export type FieldKind =
   | 'i8'
@@ -47,8 +47,9 @@ export interface EventFields {
 /** The format of an event in releases of Java Aeron up to 1.52. */
 export interface ClassicForm {
   /**
-   * Fields in the order of the record: `name`, `from>to` for a transition of states in one string, `address:port` for a
-   * socket address. The length at the start of the text line is computed from it.
+   * The fields in the order of the record. Each is written as `name`, as `from>to` for a state transition in one
+   * string, or as `address:port` for a socket address. The length at the start of the text line is computed from this
+   * list.
    */
   readonly body: string;
   /** The text line. A field name becomes `name=value`, and `{field}` only its value. All other text is copied. */
@@ -61,7 +62,7 @@ export interface LogEventRow<F extends EventFields = EventFields> {
   /** In the order of the record. */
   readonly fields: F;
   readonly classic: ClassicForm;
-  /** Fields that are truncated if the record is full. Other fields are left out then. */
+  /** The fields that are truncated if they don't fit into the record. Any other field that doesn't fit is left out. */
   readonly cut: readonly string[];
   readonly doc: string;
 }

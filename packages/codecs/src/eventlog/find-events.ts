@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Connects a component to the event log. A process that loaded `@aeron/agent` offers memory for events, which every
- * thread of it finds. In any other process all events stay off.
+ * Connects a component to the event log. A process that has loaded `@aeron/agent` provides shared memory for events,
+ * which all its threads can find. In any other process, all events stay off.
  */
 import type { Platform } from '@aeron/core/internal';
 import { EVENT_MEMORY_NAME, EventMemory } from './event-memory.ts';
@@ -9,9 +9,9 @@ import { EventSource } from './event-source.ts';
 import type { EventRows, EventTable } from './event-table.ts';
 
 /**
- * The memory for events of this process, if it has any.
+ * Returns the event memory of this process, if it has any.
  *
- * @throws AeronError INVALID_ARGUMENT if another version made it.
+ * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` created the memory.
  */
 function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefined {
   const shared = host.sharedMemory(EVENT_MEMORY_NAME);
@@ -19,7 +19,7 @@ function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefi
 }
 
 /**
- * Where the agents of this thread log the events of a table.
+ * Returns the event source with which the agents of this thread log the events of a table.
  *
  * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` made the memory.
  */
@@ -31,8 +31,8 @@ export function findEvents<R extends EventRows>(
 }
 
 /**
- * Registers the directory of a driver or archive in the event memory. The event reader serves requests to switch events
- * there.
+ * Registers the directory of a driver or archive in the event memory. The event reader looks in that directory for
+ * requests to switch events on or off.
  */
 export class ServedDirectory {
   readonly #memory: EventMemory | undefined;

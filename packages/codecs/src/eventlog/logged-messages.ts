@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages between clients and driver that log events contain. As in Java Aeron, newer messages have no log
+ * The messages between clients and driver for which there is a log event. As in Java Aeron, newer messages have no log
  * event.
  */
 import { COMMANDS, type CommandRow } from '../command/commands.ts';
 import { EVENTS, type EventRow } from '../command/events.ts';
 import { driverEvents } from './driver-events.ts';
 
-/** By log event: the row of its message. */
+/** Maps the name of a log event to the table row of the message that it logs. */
 export const LOGGED_MESSAGES: ReadonlyMap<string, CommandRow | EventRow> = new Map(
   Object.keys(driverEvents.rows).flatMap((event) => {
     const wanted = messageName(event);

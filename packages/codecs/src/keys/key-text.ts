@@ -11,7 +11,10 @@ import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
 import { parseIpAddress } from '../protocol/ip-address.ts';
 
 export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
-/** 32 bytes. The last digit has two unused bits, so each key has one text. */
+/**
+ * Matches a key of 32 bytes in base64. The last digit has two unused bits. They must be 0, so that each key has exactly
+ * one text.
+ */
 const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME = /^[\w.@-]{1,40}$/;
 
@@ -21,7 +24,7 @@ export interface PeerEntry {
   /** The public key in base64. */
   readonly key: string;
   readonly name: string;
-  /** Numeric. If there are any, the key is valid only there. */
+  /** Numeric IP addresses. If there are any, the key is valid only at these addresses. */
   readonly addresses: readonly string[];
 }
 
@@ -33,7 +36,7 @@ export function decodeKey(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
-/** Names a public key in messages. */
+/** Returns the fingerprint that identifies a public key in messages for people. */
 export function fingerprintOf(crypto: Cryptography, publicKey: Uint8Array): string {
   return Array.from(crypto.sha256(publicKey).subarray(0, 6), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
@@ -57,7 +60,10 @@ export function describePeer(crypto: Cryptography, { role, key, name, addresses 
   return [role, fingerprintOf(crypto, decodeKey(key)), name, ...addresses].join(' ');
 }
 
-/** Leaves out the lines with problems. If a key has several lines, all of them are left out. */
+/**
+ * Parses a peers file, and leaves out the lines with problems. If a key is on several lines, all of those lines are
+ * left out.
+ */
 export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonly problems: string[] } {
   refuseNewer(FORMATS.peers, versionOfText(FORMATS.peers, text));
   const byKey = new Map<string, PeerEntry | undefined>();

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What `aeron-key token` and the gateway agree on. The `kid` of such a token is the public key. See ADR 283. */
+/**
+ * The parts of the token format that `aeron-key token` and the gateway share. The `kid` of such a token is the public
+ * key. See ADR 283.
+ */
 
 /** The `typ` in the header of the token. */
 export const KEY_TOKEN_TYPE = 'aeron-key+jwt';
 
 const PRIME = 2n ** 255n - 19n;
-/** The points of small order. No handshake succeeds with such a key, but anybody could sign for it. */
+/**
+ * The curve points of small order. No handshake succeeds with such a key, but anybody could forge a signature for it.
+ */
 const WEAK_KEYS = [
   0n,
   1n,
@@ -28,7 +33,7 @@ export function verifyingKeyOf(publicKey: Uint8Array): Uint8Array {
     throw new RangeError(`the public key has no private key: u=${u}`);
   }
   let y = u + PRIME - 1n;
-  // In this field, to divide is to multiply with the power PRIME - 2.
+  // Divide by u + 1. Modulo PRIME, that is the same as multiplying by (u + 1) to the power of PRIME - 2.
   for (let power = u + 1n, exponent = PRIME - 2n; exponent > 0n; exponent >>= 1n, power = (power * power) % PRIME) {
     y = exponent & 1n ? (y * power) % PRIME : y;
   }

@@ -63,9 +63,11 @@ export function exclusivePosition(log: PublicationLog): number {
  * Claims `alignedLength` bytes of the term. `frameOffset` of the log is the start of the claim.
  *
  * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing
- * the low word is enough, because the high word is constant within a term. A plain store is enough, and saves a quarter
- * of the time of a short message: readers check frame lengths, and the release store that commits the frame also
- * publishes the tail. Others that only read the tail may see it a moment later.
+ * the low word is enough, because the high word is constant within a term.
+ *
+ * The store is a plain one, which saves a quarter of the time of a short message. That is safe because readers check
+ * frame lengths, and the release store that commits the frame also publishes the tail. An observer that reads only the
+ * tail may see it a moment later.
  */
 function takeTail(log: PublicationLog, alignedLength: number): number {
   const termOffset = log.termOffset;
@@ -173,7 +175,10 @@ export function appendPaddingExclusive(log: PublicationLog, length: number): num
   return positionBehind(log);
 }
 
-/** Moves on to the next term if this one is exactly full. Appending a block does not do that. */
+/**
+ * Moves on to the next term if the current term is exactly full. Call it before appending a block, which does not
+ * change terms by itself.
+ */
 export function prepareBlockExclusive(log: PublicationLog): void {
   if (log.termOffset >= log.termLength && log.termBeginPosition + log.termLength < log.maxPossiblePosition) {
     rotateExclusive(log);
@@ -200,10 +205,11 @@ export function appendBlockExclusive(
 }
 
 /**
- * Makes a block of complete frames visible that the caller has written behind the tail, where `prepareBlockExclusive`
- * has put it, except for the length of the first frame. So readers see nothing of the block before all of it is there.
+ * Makes a block of complete frames visible to readers. The caller has called `prepareBlockExclusive`, and has then
+ * written the block at the tail, except for the length of the first frame. This function stores that length, so readers
+ * see nothing of the block before all of it is there.
  *
- * @param length bytes; must not exceed what is left of the term.
+ * @param length the length of the block in bytes; must not exceed what is left of the term.
  */
 export function commitBlockExclusive(log: PublicationLog, firstFrameLength: number, length: number): void {
   takeTail(log, length);

@@ -44,7 +44,10 @@ export function computeMaxMessageLength(termLength: number): number {
   return Math.min(termLength >> 3, MAX_MESSAGE_LENGTH);
 }
 
-/** How far behind its position a sender still resends: the largest window, and the padding that may end beyond it. */
+/**
+ * How far behind its position a sender still resends data, in bytes. It is the largest receiver window, plus the
+ * padding that may extend beyond that window.
+ */
 export function resendWindowLength(termLength: number): number {
   return (termLength >> 1) + computeMaxMessageLength(termLength);
 }

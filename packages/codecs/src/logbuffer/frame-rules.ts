@@ -117,8 +117,8 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   }
   const type = buffer.view.getUint16(offset + FRAME_HEADER_TYPE_OFFSET, true);
   if (type === FrameType.DATA || type === FrameType.PAD) {
-    // The frame length of a heartbeat is 0, and that of padding exceeds the datagram. So the length of the datagram is
-    // checked.
+    // Check the length of the datagram, not the frame length. A heartbeat has the frame length 0, and a padding frame
+    // is longer than its datagram.
     return length >= DATA_HEADER_BLOCK_LENGTH && (length & FRAME_ALIGNMENT_MASK) === 0;
   }
   return length >= minimumFrameLength(type) && frameLength <= length;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes frames into space that the caller has claimed: the registers `termBuffer`, `termId` and `frameOffset` of the
- * log. The stores of a frame happen in this order:
+ * Writes frames into space that the caller has claimed. The log's registers (its fields `termBuffer`, `termId` and
+ * `frameOffset`) describe that space. The stores of a frame happen in this order:
  *
  * 1. first word: the negative length, which means "being written"
  * 2. the rest of the header, the payload, the flags, the reserved value
  * 3. first word: the length, with release order; from now on readers see the frame
  *
  * Step 1 is for the driver: if the process dies in step 2, the driver finds the length of the claim seconds later.
- * Readers treat zero and negative lengths alike, so this store needs no memory order. The reserved value stays 0, as
- * the cleaned term has it, unless the application supplies one.
+ * Readers treat zero and negative lengths alike, so this store needs no memory order. The reserved value stays 0, as it
+ * is in a cleaned term, unless the application supplies a value.
  *
  * @hot
  */
@@ -64,7 +64,8 @@ export function writeMessage(
   storeInt32Release(termBuffer.int32, frameOffset >> 2, frameLength);
 }
 
-// The registers are copied first, because the application's supplier may append to the same publication.
+// Writes a message as fragments. It first copies the log's registers to local variables, because the application's
+// supplier may change them by appending to the same publication.
 function writeFragments(
   log: PublicationLog,
   source: PayloadSource,
@@ -165,10 +166,10 @@ function supplyReservedValue(
 }
 
 // Writes the fragments of a long message in groups. The first frame of a group is committed last, so that subscribers
-// do not take cache lines that are still being written. Until then its negative length covers the rest of the claim,
-// and the driver pads all of that if the process dies.
+// do not read cache lines that are still being written. Until then, the negative length of that frame covers the whole
+// rest of the claim. So if the process dies, the driver pads all of that rest.
 
-/** Takes about 10 µs to write. Subscribers read one group while the next is written. */
+/** The length of a group, which takes about 10 µs to write. Subscribers read one group while the next is written. */
 const GROUP_LENGTH = 64 * 1024;
 
 /** Writes into the claimed space. The caller has checked the range of `source`. */

@@ -29,7 +29,7 @@ export function writeHeader(
   writeHeaderFields(log, words, termId, offset);
 }
 
-/** Writes a header at `offset`, except for the frame length. @param words the term. */
+/** Writes a header at `offset`, except for the frame length. @param words the term buffer, as 32-bit words. */
 export function writeHeaderFields(log: PublicationLog, words: Int32Array, termId: number, offset: number): void {
   const index = offset >> 2;
   words[index + 1] = log.versionFlagsType;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who publishes a stream. The driver decides it when it creates the log, and notes it in a part of the metadata that
- * Java Aeron does not use. See ADR 190.
+ * The identity of a stream's publisher. The driver determines it when it creates the log, and stores it in a part of
+ * the log's metadata that Java Aeron does not use. See ADR 190.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
 
 /**
- * The roles of keys. A member may do everything. A replica may read what members have. A client may use what is opened
- * to clients.
+ * The roles of security keys. A member may do everything. A replica may read the data of members. A client may use only
+ * what has been opened to clients.
  */
 export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 
@@ -16,10 +16,10 @@ export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 export type KeyRole = (typeof KEY_ROLES)[number];
 
 /**
- * Who publishes a stream. Equal texts mean the same party, so it can be the key of a map.
+ * The identity of a stream's publisher. Equal texts mean the same party, so an identity can be the key of a map.
  *
- * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of its key in the peers file.
- * - `address:10.0.0.7`: its IP address, on a channel without keys. Others on the network can forge that.
+ * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of its security key in the peers file.
+ * - `address:10.0.0.7`: its IP address, on a channel without security keys. Others on the network can forge that.
  * - `local:17`: the id of a client of the same driver, for IPC and spies.
  */
 export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;
@@ -32,12 +32,12 @@ export function parseIdentity(text: string | undefined): Identity | undefined {
   return IDENTITY.test(text ?? '') ? (text as Identity) : undefined;
 }
 
-/** @returns undefined if the party has no key. */
+/** @returns the name of the party's security key; undefined if it has no key. */
 export function keyNameOf(identity: Identity): string | undefined {
   return KEY_IDENTITY.exec(identity)?.[1];
 }
 
-/** @returns undefined if the party has no key. */
+/** @returns the role of the party's security key; undefined if it has no key. */
 export function keyRoleOf(identity: Identity): KeyRole | undefined {
   return KEY_ROLES.find((role) => identity.startsWith(`${role}:`));
 }
@@ -49,7 +49,8 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
 }
 
 /**
- * A Java or C driver notes no identity and names no client. There, each local publication is a party of its own.
+ * Returns the identity of an image's publisher. A Java or C driver stores no identity, and does not say which client
+ * publishes. With such a driver, each local publication counts as a separate party.
  */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {
   const length = metadata.getInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET);

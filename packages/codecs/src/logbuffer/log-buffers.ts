@@ -36,9 +36,9 @@ export class LogBuffers {
   readonly pageSize: number;
   readonly mtuLength: number;
   readonly initialTermId: number;
-  /** For the owner: number of objects that use this log. */
+  /** The number of objects that use this log. The owner of this object maintains it. */
   referenceCount = 0;
-  /** For the owner: time at which the log may be unmapped, in ns of its monotonic clock. */
+  /** The time at which the log may be unmapped, in ns of the monotonic clock. The owner of this object maintains it. */
   lingerDeadlineNs: number = Number.MAX_SAFE_INTEGER;
 
   readonly #file: MappedFile;
@@ -172,7 +172,8 @@ function checkMetadata(path: string, length: number, metadata: AtomicBuffer): vo
   checkActiveTerm(path, metadata);
 }
 
-// The tails of an image stay 0, because nobody appends to it.
+// Checks that the active tail matches the active term count. An image is exempt: its tails stay 0, because nobody
+// appends to it.
 function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   const termCount = activeTermCount(metadata);
   if (termCount < 0) {

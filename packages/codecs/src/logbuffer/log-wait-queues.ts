@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The wait queues of a log. They lie at the end of its metadata, which Java Aeron does not use. Only our driver has
- * them.
+ * The wait queues of a log. They are at the end of the log's metadata, in a part that Java Aeron does not use. They
+ * exist only with our driver.
  */
 import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {
@@ -12,8 +12,9 @@ import {
 } from './generated/log-metadata.ts';
 
 /**
- * `data`: there are new frames, or the stream has ended. `window`: the publisher's limit or connection has changed.
- * `consumed`: a subscriber has moved on by a step. `Publication.offer` relies on `data` being the first.
+ * The kinds of wait queues, by what they signal. `data`: there are new frames, or the stream has ended. `window`: the
+ * publisher limit or the connection status has changed. `consumed`: a subscriber has advanced by a step (see
+ * `consumedStepLength`). `Publication.offer` relies on `data` being the first.
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 
@@ -32,8 +33,9 @@ export function logWaitQueue(
 }
 
 /**
- * A subscriber signals `consumed` when it passes a multiple of this length: a power of two, and at most an eighth of
- * the window. The driver would not move the window for less.
+ * A subscriber signals `consumed` when its position passes a multiple of this length. The length is a power of two, and
+ * at most an eighth of the window. More frequent signals are useless, because the driver would not move the window for
+ * less.
  */
 export function consumedStepLength(metadata: AtomicBuffer): number {
   const windowLength =

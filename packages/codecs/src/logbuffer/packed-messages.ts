@@ -36,7 +36,7 @@ export function tryAppendPacked(
   }
   const claimLength = fitting * alignFrame(length + DATA_HEADER_LENGTH);
   const startOffset = Atomics.add(words, tailWord, claimLength) | 0;
-  const termId = words[tailWord + 1] as number; // not before the addition, which is a full barrier
+  const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
   if (startOffset < 0 || startOffset > log.termLength - claimLength) {
     return handleEndOfTerm(log, startOffset >>> 0, termId, claimLength);
   }
@@ -79,7 +79,10 @@ function fittingCount(log: PublicationLog, startOffset: number, length: number, 
   return Math.min(count, allowed, (log.termLength - startOffset) / stride) | 0;
 }
 
-/** Writes the frames from `startOffset` to the log's `endOffset`. The first one gets the negative length of all. */
+/**
+ * Writes the frames from `startOffset` to the log's `endOffset`. Until the commit, the length field of the first frame
+ * holds the negative length of the whole batch.
+ */
 function writePacked(
   log: PublicationLog,
   startOffset: number,
@@ -111,23 +114,23 @@ function writePacked(
   }
 }
 
-// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it was offered
+// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it had been offered
 // alone.
 //
-// All frames but the first are complete when the first one is committed. Readers go from frame to frame, so they see
-// all of them at that moment. If the process dies before, no reader sees a part of the batch: the first frame has the
-// negative length of all of them, so the driver replaces them by padding.
+// The first frame is committed last, when all other frames are complete. Readers go from frame to frame, so the whole
+// batch becomes visible at that moment. If the process dies before that, no reader sees any part of the batch: the
+// first frame holds the negative length of the whole batch, so the driver replaces the batch by padding.
 //
 // A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return
 // TRY_OTHERWISE before anything has changed, and the caller offers the first message alone. A batch ends before an
 // element that is not a valid `BatchMessage`.
 //
-// The loops keep what they need in local variables, and check the type of a buffer only when it changes.
+// The loops keep what they need in local variables, and check the type of a buffer only when the buffer changes.
 
 /** A message of a batch: a range of bytes, or a whole array. */
 type BatchMessage = MessagePart | Uint8Array;
 
-/** Readers wait for a whole batch, so a batch is not longer than this, in bytes. */
+/** The maximum length of a batch in bytes. It is limited because readers must wait until the whole batch is written. */
 const MAX_BATCH_LENGTH = 64 * 1024;
 const NO_SOURCE = AtomicBuffer.allocate(0);
 
@@ -148,7 +151,7 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
     return TRY_OTHERWISE;
   }
   const frameOffset = Atomics.add(words, tailWord, claimLength) | 0;
-  const termId = words[tailWord + 1] as number; // not before the addition, which is a full barrier
+  const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
   if (frameOffset < 0 || frameOffset > log.termLength - claimLength) {
     return handleEndOfTerm(log, frameOffset >>> 0, termId, claimLength);
   }
@@ -181,7 +184,8 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
     count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
   } finally {
     if (count === 0) {
-      termBuffer.setMemory(startOffset, length, 0); // or readers would find these frames behind the next message
+      // Writing has failed. Erase the frames, or readers would find them after the next message.
+      termBuffer.setMemory(startOffset, length, 0);
     }
   }
   log.metadataWords[log.tailWord] = startOffset + length;
@@ -190,7 +194,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
   return count;
 }
 
-/** Bytes that the next messages occupy, as far as they may be appended at `startOffset` as one batch. */
+/** Returns the length in the term, in bytes, of as many of the next messages as fit into one batch at `startOffset`. */
 function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
   const { termLength, maxPayloadLength } = log;
   const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);
@@ -266,14 +270,15 @@ function writeBatch(
 }
 
 function isArray(message: unknown): boolean {
-  return ArrayBuffer.isView(message) && message instanceof Uint8Array; // the first test is the faster way to say no
+  // `isView` comes first, because it rejects other values faster than `instanceof` does.
+  return ArrayBuffer.isView(message) && message instanceof Uint8Array;
 }
 
 function isRange(offset: number, length: number, capacity: number): boolean {
   return (offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && length <= capacity - offset;
 }
 
-/** @returns -1 for what can't hold a message. */
+/** @returns the capacity in bytes; -1 if the value is not a buffer that can hold a message. */
 function capacityOf(buffer: unknown): number {
   if (buffer instanceof AtomicBuffer) {
     return buffer.capacity;

@@ -12,7 +12,7 @@ import { indexByTermCount } from './position.ts';
 import { producerPosition, RawTail, tailOffset } from './tail.ts';
 
 export class ProducerPosition {
-  /** As of the last `sample`. */
+  /** The position, as of the last call of `sample`. */
   value = 0;
   private readonly metadata: AtomicBuffer;
   private readonly termLength: number;
@@ -39,10 +39,11 @@ export class ProducerPosition {
     if (tailLow === this.tailLow && termCount === this.termCount) {
       return false;
     }
-    // The earlier values are kept, so the next call finds claims that happen between the two reads.
+    // Store the values of the first read, not of the second read below. The next call then notices any claim that
+    // happens between the two reads.
     this.termCount = termCount;
     this.tailLow = tailLow;
-    // As `producerPosition`, inline: the result of a call could be allocated.
+    // This repeats the code of `producerPosition`, because a number that a call returns may be allocated on the heap.
     const tail = this.tail.readActive(metadata);
     const position = ((tail.termId - this.initialTermId) | 0) * this.termLength + tail.termOffset(this.termLength);
     const hasMoved = position !== this.value;

@@ -32,7 +32,7 @@ export interface LogMemory {
   readonly metadata: AtomicBuffer;
 }
 
-// Fields start with a value of their final type: see AtomicBuffer.
+// Each field is initialised with a value of its final type, for speed. See AtomicBuffer for the reason.
 export class PublicationLog {
   readonly metadata: AtomicBuffer = NO_MEMORY;
   readonly terms: readonly AtomicBuffer[];
@@ -70,8 +70,8 @@ export class PublicationLog {
   /** State of an exclusive writer: term offset of the next frame. */
   termOffset = 0;
   /**
-   * State of an exclusive writer: stream position at which its term begins. The initial value makes it a double from
-   * the start.
+   * State of an exclusive writer: the stream position at which its term begins. The fractional initial value makes V8
+   * store the field as a double from the start.
    */
   termBeginPosition = -0.5;
   /** Location of the publisher limit: memory and index of the low word. See window.ts. */
@@ -114,15 +114,16 @@ export class PublicationLog {
 export const APPENDED = 1;
 
 /**
- * Stream position after the last claim. The append functions do not return it, because a number above 2^31 is allocated
- * on the heap when a call returns it that is not inlined.
+ * Returns the stream position after the last claim. The append functions do not return this position, to avoid an
+ * allocation: if a call is not inlined, a result above 2^31 is allocated on the heap.
  */
 export function positionBehind(log: PublicationLog): number {
   return ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
 }
 
 /**
- * Restores the end of a claim after a supplier was called, which may have appended to the same log.
+ * Restores the registers with the end of a claim, after a reserved value supplier was called. The supplier may have
+ * changed them by appending to the same log.
  *
  * @returns APPENDED.
  */

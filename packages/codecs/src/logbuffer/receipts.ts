@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a publisher learns that its receivers have a stream: it asks the sender, and the sender answers with a position.
- * The fields lie in a part of the log's metadata that Java Aeron does not use. See ADR 176.
+ * Lets a publisher learn how much of its stream the receivers have got. The publisher asks the driver's sender, and the
+ * sender answers with a position. The fields for this are in a part of the log's metadata that Java Aeron does not use.
+ * See ADR 176.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
@@ -12,7 +13,10 @@ import {
   LOG_METADATA_RECEIPT_REQUEST_COUNT_OFFSET,
 } from './generated/log-metadata.ts';
 
-/** `abandoned`: a receiver fell silent before it had confirmed. */
+/**
+ * Whether the receivers have got the stream up to a position. `abandoned` means that a receiver fell silent before it
+ * confirmed that position.
+ */
 export type DeliveryState = 'pending' | 'delivered' | 'abandoned';
 
 export class Receipts {
@@ -22,12 +26,15 @@ export class Receipts {
     this.#metadata = metadata;
   }
 
-  /** False for IPC, and with a Java or C driver. */
+  /** Whether the driver supports receipts for this log. False for IPC, and with a Java or C driver. */
   get isSupported(): boolean {
     return this.#metadata.getInt32Volatile(LOG_METADATA_HAS_RECEIPTS_OFFSET) === 1;
   }
 
-  /** Writer: client. */
+  /**
+   * Whether closing waits until the stream is delivered. The client writes this flag. The driver's sender clears it
+   * when it can no longer answer.
+   */
   get isDeliveredAtClose(): boolean {
     return this.#metadata.getInt32Volatile(LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET) === 1;
   }
@@ -57,13 +64,13 @@ export class Receipts {
       : 'pending';
   }
 
-  /** For the sender, when it gets the log. */
+  /** Enables receipts. The driver's sender calls it when it gets the log. */
   open(position: number): void {
     this.answer(position, true);
     this.#metadata.putInt32Release(LOG_METADATA_HAS_RECEIPTS_OFFSET, 1);
   }
 
-  /** For the sender. */
+  /** Reports that the stream is delivered, or abandoned, up to a position. The driver's sender calls it. */
   answer(position: number, isDelivered: boolean): void {
     const offset = isDelivered ? LOG_METADATA_CONFIRMED_POSITION_OFFSET : LOG_METADATA_ABANDONED_POSITION_OFFSET;
     this.#metadata.putInt64Release(offset, position);

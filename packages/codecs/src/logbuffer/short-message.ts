@@ -19,7 +19,7 @@ import { copyPayload, isInside, type PayloadSource } from './payload-copy.ts';
 import { APPENDED, type PublicationLog } from './publication-log.ts';
 import { isLimitSame } from './window.ts';
 
-/** Nothing has changed: use the slow path. */
+/** The result of a fast-path function that has changed nothing. The caller must use the slow path. */
 export const TRY_OTHERWISE = 0;
 
 /**
@@ -48,7 +48,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   const frameLength = length + headerLength;
   const alignedLength = alignFrame(frameLength);
   const frameOffset = Atomics.add(words, tailWord, alignedLength) | 0;
-  const termId = words[tailWord + 1] as number; // not before the addition, which is a full barrier
+  const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
   if (frameOffset < 0 || frameOffset > log.termLength - alignedLength) {
     return handleEndOfTerm(log, frameOffset >>> 0, termId, alignedLength);
   }
@@ -193,7 +193,7 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   const frameLength = length + DATA_HEADER_LENGTH;
   const alignedLength = alignFrame(frameLength);
   const low = Atomics.add(words, tailWord, alignedLength) | 0;
-  const termId = words[tailWord + 1] as number; // not before the addition, which is a full barrier
+  const termId = words[tailWord + 1] as number; // must be read after the addition, which is a full barrier
   if (low < 0 || low > log.termLength - alignedLength) {
     return handleEndOfTerm(log, low >>> 0, termId, alignedLength);
   }

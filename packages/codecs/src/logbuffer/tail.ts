@@ -28,9 +28,9 @@ export function tailTermId(metadata: AtomicBuffer, partitionIndex: number): numb
 }
 
 /**
- * Whether the log belongs to an image, so that a receiver fills it and its tails stay 0. Drivers before 1.50 do not
- * store the type of a log. Then the tails decide: those of a publication start with different term ids, so they are
- * never all 0.
+ * Whether the log belongs to an image. A receiver fills such a log, and its tails stay 0. Drivers before 1.50 do not
+ * store the type of a log, so the tails are checked too. The three tails of a publication start with different term
+ * ids, so they are never all 0.
  */
 export function isImageLog(metadata: AtomicBuffer): boolean {
   if (metadata.getUint8(LOG_METADATA_TYPE_OFFSET) === LogBufferType.PUBLICATION_IMAGE) {
@@ -51,8 +51,8 @@ export class RawTail {
   claimedLength = 0;
 
   /**
-   * Reads both words of a tail consistently: the low word between two equal reads of the high word. The high word
-   * changes only once per three terms, so the loop ends.
+   * Reads both words of a tail consistently. It reads the high word, the low word, and the high word again, and repeats
+   * if the high word has changed. The high word changes only once per three terms, so the loop ends.
    */
   read(metadata: AtomicBuffer, partitionIndex: number): this {
     const offset = tailOffset(partitionIndex);

@@ -17,7 +17,7 @@ import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { indexByTermCount } from './position.ts';
 
 const WORD_LENGTH = 8;
-/** A number would be converted to a new BigInt for each store. */
+/** A bigint constant, because a number would be converted to a new BigInt for each store. */
 const ZERO = 0n;
 
 /** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication, aeron-driver/PublicationImage */
@@ -35,7 +35,7 @@ export class TermCleaner {
     this.#kind = kind;
   }
 
-  /** Leaves out a range that reads as zeros already. */
+  /** Advances `position` over a range that is known to hold only zeros. */
   skip(start: number, end: number): void {
     if (start <= this.position && this.position < end) {
       this.position = end;
@@ -43,7 +43,8 @@ export class TermCleaner {
   }
 
   /**
-   * Clears whole frame slots behind `position`, at most up to the end of the term.
+   * Clears up to `dirtyLength` bytes from `position` on, in multiples of the frame alignment. It stops at the end of
+   * the term.
    *
    * @param dirtyLength may be negative or unaligned, because it comes from counters that other processes write.
    */

@@ -8,7 +8,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { alignFrame, FRAME_ALIGNMENT, PADDING_FRAME_TYPE } from './frame-descriptor.ts';
 
-/** The second word of a frame has its type in the upper half. The scans read it without a call for each frame. */
+/**
+ * The type of a frame is in the upper half of its second word. The scans shift it out directly, to avoid a function
+ * call for each frame.
+ */
 const TYPE_SHIFT = 16;
 
 // Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term,
@@ -34,7 +37,8 @@ export class TermScanner {
     const limit = Math.min(maxLength, capacity - offset);
     if (limit <= 0 || termBuffer.view.getInt32(offset, true) <= 0) {
       this.padding = 0;
-      return 0; // the usual result; an ordered load is only needed to read the frame
+      // This is the usual result. A plain load suffices for it; an ordered load is needed only before a frame is read.
+      return 0;
     }
     let available = 0;
     let padding = 0;
@@ -67,10 +71,11 @@ export class TermScanner {
 // @source aeron-client/TermBlockScanner
 
 /**
- * A block ends before padding. If the first frame is padding, it is a block of its own, and may exceed the limit.
+ * Finds the end of a block. A block ends before a padding frame. If the first frame is padding, that frame is a block
+ * of its own, and may exceed the limit.
  *
  * @param limitOffset at most the term length.
- * @returns the end of the block; `termOffset` when there is no committed frame or it exceeds the limit.
+ * @returns the end of the block; `termOffset` when there is no committed frame, or the first frame exceeds the limit.
  */
 export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
   const capacity = termBuffer.capacity;
@@ -82,7 +87,8 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
     if (frameLength <= 0 || frameLength > capacity - offset) {
       break;
     }
-    // A branch, so that the processor need not wait for the length of each frame while they are all alike.
+    // `step` is updated in a branch for speed. While all frames have the same length, the processor predicts the
+    // branch, and need not wait for the load of each length.
     if (frameLength > step || frameLength <= step - FRAME_ALIGNMENT) {
       step = alignFrame(frameLength);
     }

@@ -176,7 +176,7 @@ function isPossible(position: number, termLength: number): boolean {
   return position >= 0 && position < computeMaxPossiblePosition(termLength) && position % FRAME_ALIGNMENT === 0;
 }
 
-// There is no term after the last possible one.
+// Rotates the log, unless the current term is the last possible one.
 function rotateFrom(metadata: AtomicBuffer, termCount: number, termId: number): void {
   if (termCount < MAX_TERM_COUNT) {
     rotateLog(metadata, termCount, termId);

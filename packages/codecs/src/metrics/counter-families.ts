@@ -61,7 +61,7 @@ export const UP_FAMILY: CounterFamily = familyOf({
   doc: '1 if the driver is running, 0 if not.',
 });
 
-/** It is there only if the source of the counters tells that age. */
+/** The age of the driver's heartbeat. This metric exists only if the source of the counters reports that age. */
 export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
   name: 'DRIVER_HEARTBEAT_AGE',
   kind: 'gauge',
@@ -81,7 +81,7 @@ interface NamedFamily {
 
 const NAMED_FAMILIES: readonly NamedFamily[] = [
   ...Object.entries<CounterRow>(DRIVER_COUNTERS),
-  // The name of a metric that only grows ends with `total` anyway.
+  // Drop the prefix `TOTAL_`, because the name of a metric that only grows ends with `total` anyway.
   ...Object.entries<CounterRow>(ARCHIVE_COUNTERS).map(
     ([name, row]) => [`ARCHIVE_${name.replace(/^TOTAL_/, '')}`, row] as const,
   ),

@@ -170,8 +170,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
 }
 
 /**
- * Stream and channel, which are only in the label: `rec-pos: <recording id> <session id> <stream id> <channel> -
- * archiveId=<id>`.
+ * Parses the stream id and the channel from the label of a recording's counter, because its key lacks them. The label
+ * is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
  */
 function recordedStream(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];

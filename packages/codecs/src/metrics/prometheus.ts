@@ -28,7 +28,7 @@ export interface MetricsOptions {
   readonly prefix?: string;
   /** Labels for every sample, such as `{ driver: 'left' }`. Required if the registry has several drivers. */
   readonly labels?: CounterLabels;
-  /** Selects the counters to export. A driver with many streams has many. */
+  /** Selects the counters to export. A driver with many streams has many counters. */
   readonly filter?: CounterFilter;
   /** Names for the metrics of the application's counters, by type id: `{ 1001: { name: 'orders_queue_depth' } }`. */
   readonly counters?: Readonly<Record<number, OwnMetric>>;
@@ -123,7 +123,10 @@ function checkLabels(
   }
 }
 
-/** A registry collects all metrics in one go, so they share the samples of the first one. */
+/**
+ * Reads the counters only once per scrape. A registry collects all metrics in one go, so the first metric reads the
+ * samples, and the other metrics reuse them.
+ */
 function sharedSnapshot(read: () => readonly CounterSample[]): Driver['samplesOf'] {
   let current: Map<CounterFamily, CounterSample[]> | undefined;
   return (family) => {

@@ -124,7 +124,7 @@ export function checkObject<T>(owner: string, field: string, value: T): T {
   return typeof value === 'object' && value !== null ? value : refuse(owner, field, value, 'an object');
 }
 
-/** Accepts the elements of an array or a group by their number. */
+/** Accepts an array or a group that has from `min` to `max` elements. */
 export function checkElements<T>(
   owner: string,
   field: string,
@@ -180,7 +180,10 @@ function hasCodesUpTo(text: string, maxCode: number): boolean {
   return true;
 }
 
-/** Refuses to write a field into the message of an older sender, which has other data in that place. */
+/**
+ * Refuses to write a field that the version of the wrapped message lacks. A message from an older sender has other data
+ * in that place.
+ */
 export function checkVersion(owner: string, field: string, actingVersion: number, sinceVersion: number): void {
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;

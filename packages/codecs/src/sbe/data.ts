@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reading and writing of variable-length data: a length, and that many bytes behind it. */
+/** Reading and writing of variable-length data: a length, followed by that many bytes. */
 import type { AtomicBuffer } from '@aeron/core/portable';
 import { getUint64Data, putInt64Data, putOctets } from './values.ts';
 
@@ -15,7 +15,10 @@ const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = {
   u32be: 4,
   u64be: 8,
 };
-/** SBE keeps the largest length for "no value"; those of 32 bits end where offsets do. */
+/**
+ * The maximum length of data for each encoding. SBE reserves the largest value for "no value". Lengths of 32 or 64 bits
+ * are limited to the largest buffer offset, 2^31 - 1.
+ */
 const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
   u8: 0xfe,
   u16: 0xfffe,
@@ -42,7 +45,7 @@ export function dataEnd(buffer: AtomicBuffer, offset: number, limit: number, enc
   return length < 0 || start + length > limit ? -1 : start + length;
 }
 
-/** A length beyond 2^31 is read as a negative one, which nobody accepts. */
+/** Reads a length prefix. A 32-bit length of 2^31 or more is read as a negative number, which the caller rejects. */
 function readLength(buffer: AtomicBuffer, offset: number, encoding: DataLength): number {
   switch (encoding) {
     case 'u32':
@@ -87,9 +90,9 @@ function writeLength(buffer: AtomicBuffer, dataOffset: number, length: number, e
 }
 
 /**
- * Writes ASCII text behind its length. Other characters become `?`.
+ * Writes a length prefix and ASCII text. Characters outside ASCII become `?`.
  *
- * @param offset where the text starts, behind its length.
+ * @param offset where the text starts, just after its length prefix.
  * @returns where the text ends.
  */
 export function putAsciiData(
@@ -104,8 +107,8 @@ export function putAsciiData(
 }
 
 /**
- * Writes bytes, or one byte for each character, behind their length. `offset` and the result are those of
- * {@link putAsciiData}.
+ * Writes a length prefix and bytes, or one byte for each character of a string. `offset` and the result have the same
+ * meaning as in {@link putAsciiData}.
  */
 export function putByteData(
   buffer: AtomicBuffer,

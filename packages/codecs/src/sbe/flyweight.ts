@@ -17,7 +17,10 @@ export interface SbeFlyweight {
   readonly messageStart: number;
   /** Where the fixed fields start. */
   readonly offset: number;
-  /** Bytes of the fixed fields as the sender has them. A newer sender has more of them, an older one fewer. */
+  /**
+   * The length of the fixed fields in the sender's version, in bytes. A newer sender has more fields, an older one
+   * fewer.
+   */
   readonly actingBlockLength: number;
   /** Schema version of the sender. */
   readonly actingVersion: number;
@@ -31,7 +34,8 @@ export interface SbeFlyweight {
    */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
-   * Moves to a message without a header, as files have it. The sender's block length and version are ours by default.
+   * Moves to a message without a header, as found in files. `blockLength` and `version` describe the sender, and
+   * default to the values of our own schema.
    */
   wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength?: number, version?: number): this;
   /**
@@ -41,7 +45,9 @@ export interface SbeFlyweight {
    * @returns what is wrong, or undefined.
    */
   validate(length: number): string | undefined;
-  /** Bytes of the message from where it was wrapped, so with its header if it has one. */
+  /**
+   * The length of the message in bytes, counted from where it was wrapped. So it includes the header, if there is one.
+   */
   readonly encodedLength: number;
   /** A copy of all fields, which stays valid when the buffer is used again. */
   toObject(): object;
@@ -49,7 +55,7 @@ export interface SbeFlyweight {
   toString(): string;
 }
 
-/** `Name{field=value …}` for a message that is wrapped; what is wrong with it in place of the fields. */
+/** Formats a wrapped message as `Name{field=value …}`. For a malformed message, the problem replaces the fields. */
 export function describeMessage(name: string, message: SbeFlyweight): string {
   const problem = message.validate(message.buffer.capacity - message.messageStart);
   return `${name}${problem === undefined ? formatValue(message.toObject()) : `{problem=${problem}}`}`;

@@ -30,9 +30,14 @@ const READERS = {
   f32: ['getFloat32', 4],
   f64: ['getFloat64', 8],
 } as const;
-/** Beyond this a decimal is written with `e`, so that a sender can't ask for a billion zeros. */
+/**
+ * A decimal with a larger exponent is written in `e` notation, so that a sender can't make us print a billion zeros.
+ */
 const MAX_PLAIN_EXPONENT = 128;
-/** Elements without bytes are not bounded by the length of the message. */
+/**
+ * A group may have this many elements, or as many as the buffer has bytes. The limit is needed because elements of
+ * length 0 are not bounded by the length of the message.
+ */
 const MAX_EMPTY_ELEMENTS = 0xffff;
 
 /** Reads one message, from its fixed fields to its end. */
@@ -51,7 +56,7 @@ export class SbeJsonReader {
     this.#version = version;
   }
 
-  /** Reads a block with its groups and data, and moves behind them. @throws RangeError if bytes are missing. */
+  /** Reads a block with its groups and data, and advances past them. @throws RangeError if bytes are missing. */
   readBlock(layout: SbeLayout, blockLength: number): SbeJson {
     const json = this.#fields(layout, this.#take(blockLength));
     for (const group of layout.groups ?? []) {
@@ -63,7 +68,7 @@ export class SbeJsonReader {
     return json;
   }
 
-  /** Reads a composite of `length` bytes, and moves behind it. */
+  /** Reads a composite of `length` bytes, and advances past it. */
   readComposite(layout: SbeLayout, length: number): SbeJson | string | null {
     return this.#composite(layout, this.#take(length));
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The layout of a message as data. Generated code and `aeron-sbe print` both turn bytes into JSON by it. */
+/** The layout of a message, as data. Generated code and `aeron-sbe print` both use it to turn bytes into JSON. */
 import type { FixedTextEncoding } from './values.ts';
 
 /** A value in JSON. */

@@ -5,8 +5,8 @@ import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 
 /**
- * Wraps the start of a mark file. Releases up to 1.46 write no message header, and so no schema version. Their block
- * has the same length, and the fields that they lack are zeros.
+ * Wraps the start of a mark file. Java Aeron up to 1.46 writes no message header, and therefore no schema version. Its
+ * block of fields has the same length as in later releases, with zeros for the fields that it lacks.
  */
 export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: number, buffer: AtomicBuffer): F {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === schemaId
@@ -14,7 +14,10 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
     : message.wrapWithoutHeader(buffer, 0);
 }
 
-/** Why the fields of a mark file can't be trusted, or undefined. A later major version may have moved them. */
+/**
+ * Returns the reason why the fields of a mark file can't be trusted, or undefined. A file of a later major version is
+ * refused, because its fields may have moved.
+ */
 export function markHeaderProblem(
   message: SbeFlyweight & { readonly version: number },
   ownVersion: number,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our own messages share the schemas of Aeron, and so the version in their header. A message that older
- * releases must not misread gets a new template id instead. See ADR 287.
+ * Detects messages from a newer release of this project. Our own messages share Aeron's schemas, so we can't raise the
+ * schema version in their header. Instead, a message that older releases must not misread gets a new template id. See
+ * ADR 287.
  */
 import { type AeronError, type AtomicBuffer, tooNew } from '@aeron/core/internal';
 import type { SbeSchema } from './router.ts';
@@ -9,7 +10,10 @@ import type { SbeSchema } from './router.ts';
 const FIRST_OWN_TEMPLATE_ID = 1000;
 const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
-/** @returns undefined unless the message is one of ours that this release does not know. */
+/**
+ * @returns an error if the message has one of our own template ids that this release does not know; otherwise
+ * undefined.
+ */
 export function newerMessage(
   schema: SbeSchema,
   buffer: AtomicBuffer,

@@ -7,14 +7,15 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /**
- * What the key has: the archive's id; that and a recording; that and a control session; or nothing. The counters of
- * agents begin their label with the name of the agent.
+ * What the key of a counter holds. For `archive` and `agent` it is the archive's id, and the label of an `agent`
+ * counter begins with the agent's name. For `recording` and `controlSession`, the key also identifies the recording or
+ * the control session. For `none`, the key is empty.
  */
 export type ArchiveCounterKeyKind = 'archive' | 'agent' | 'recording' | 'controlSession' | 'none';
 
 export interface ArchiveCounterRow {
   readonly typeId: number;
-  /** Beginning of the label; behind the name of the agent, if the key is `agent`. */
+  /** The beginning of the label. If `key` is `agent`, it comes after the name of the agent. */
   readonly label: string;
   readonly key: ArchiveCounterKeyKind;
   readonly kind: CounterKind;
@@ -189,7 +190,7 @@ export const RECORDING_KEY = {
 export interface RecordingCounterKey {
   readonly recordingId: number;
   readonly sessionId: number;
-  /** Where the publisher is. */
+  /** The address of the publisher, or `aeron:ipc`. */
   readonly sourceIdentity: string;
   readonly archiveId: bigint;
 }
@@ -209,7 +210,7 @@ export function readRecordingCounterKey(key: AtomicBuffer): RecordingCounterKey 
   };
 }
 
-/** Of any other counter of an archive. */
+/** Reads the archive id from the key of any archive counter, except the counter of a recording. */
 export function readArchiveId(key: AtomicBuffer): bigint {
   return key.getBigInt64(0);
 }

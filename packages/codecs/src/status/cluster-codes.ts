@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The codes of a cluster's counters. Observers must work without the cluster package. A test compares these with its
- * tables.
+ * The codes of a cluster's counters. They are repeated here because monitoring tools must work without the cluster
+ * package. A test compares them with the tables of that package.
  */
 
 export const MEMBER_COUNTERS = {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md` is generated from the rows,
- * and each row has a counter of refusals. One `PeerQuotas` object enforces each row. See ADR 193.
+ * The limits on the resources that a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md`
+ * is generated from the rows. Each row has a counter of refusals, and a `PeerQuotas` object that enforces it. See ADR
+ * 193.
  */
 
-/** Java Aeron has no such counters. */
+/** The type id of the counters of refusals. Java Aeron has no such counters. */
 export const LIMIT_COUNTER_TYPE_ID = 10_021;
 
 /** The part that enforces a limit, and adds its counter. */
@@ -31,8 +32,8 @@ export type LimitValue = number | { readonly setting: string; readonly fallback?
 const DEFAULT_QUOTA = 'nine tenths of all, but all for 127.0.0.1 and ::1';
 
 /**
- * Archive and cluster keep the `clientInfo` of a connect request. The clients of both implementations send at most
- * about 300 characters.
+ * The maximum length of the `clientInfo` of a connect request, which archive and cluster keep in memory. The clients of
+ * both implementations send at most about 300 characters.
  */
 export const MAX_CLIENT_INFO_LENGTH = 1024;
 

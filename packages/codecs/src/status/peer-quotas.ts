@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The quota of each peer for something that has a row in `LIMITS`. Ask before the cost arises. See ADR 193.
- * docs/reference/LIMITS.md compares the three kinds of quotas.
+ * Tracks the quota of each peer for one resource that has a row in `LIMITS`. Check the quota before the resource is
+ * spent. See ADR 193. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits.ts';
 
-/** Members and local clients can do worse than spend memory, so nothing is gained by limiting them. */
+/**
+ * The identities that are exempt from limits: members and local clients. They could do more harm than wasting memory,
+ * so limiting them gains nothing.
+ */
 const TRUSTED = /^(member|local):/;
 const LOOPBACK = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
@@ -15,21 +18,22 @@ const ORDINARY_TERM_LENGTH = 16 * 1024 * 1024;
 export interface PeerQuotaBounds {
   readonly each?: number | undefined;
   readonly all?: number | undefined;
-  /** Whether `each` leaves out the clients on the loopback interface. */
+  /** Whether clients on the loopback interface are exempt from the limit `each`. */
   readonly exemptsLoopback?: boolean;
 }
 
 /**
- * The bounds for places of which there is a fixed number. By default one identity leaves a tenth to the others. The
- * clients on the loopback interface may take all, because they have one address.
+ * Returns the bounds for a resource with a fixed number of places. By default, one identity may take nine tenths of the
+ * places, which leaves a tenth for the others. Clients on the loopback interface may take all places, because they all
+ * share one address.
  */
 export function quotaBoundsOf(placeCount: number, each: number | undefined): PeerQuotaBounds {
   return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_FRACTION), exemptsLoopback: true } : { each };
 }
 
 /**
- * For how many ordinary streams one with this term length counts. Mapping a log causes garbage collections by its
- * length (ADR 189).
+ * Returns how many ordinary streams a stream with this term length counts as. Longer terms count more, because mapping
+ * a log causes garbage collections in proportion to its length (ADR 189).
  */
 export function streamWeight(termLength: number): number {
   return Math.max(Math.ceil(termLength / ORDINARY_TERM_LENGTH), 1);
@@ -77,7 +81,7 @@ export class PeerQuotas {
   }
 
   /**
-   * For a row with a period: takes one, which is released when the period ends.
+   * Takes one unit of a limit on a rate, which is a row with `periodMs`. The unit is released when the period ends.
    *
    * @returns whether the limit allows it.
    */
@@ -91,11 +95,11 @@ export class PeerQuotas {
   }
 
   /**
-   * Judges amounts that the caller has counted itself, and counts a refusal. The text leaves out what changes, so that
-   * the error log has it only once.
+   * Checks amounts that the caller has counted itself against the limits, and counts a refusal. The text of the refusal
+   * leaves out values that change, so that the error log stores it only once.
    *
-   * @param wanted what the identity would hold afterwards.
-   * @returns undefined if the limit allows it.
+   * @param wanted the amount that the identity would hold afterwards.
+   * @returns the text of the refusal; undefined if the limit allows the amounts.
    */
   refusal(identity: string, wanted: number, wantedTotal = wanted): string | undefined {
     const isExempt = this.#exemptsLoopback && LOOPBACK.test(identity);
@@ -110,7 +114,10 @@ export class PeerQuotas {
     return `the limit on ${this.#row.what} for ${whose} is reached: limit=${this[scope]} identity=${identity}${advice}`;
   }
 
-  /** Notes a cost that can't be refused any more. A negative amount releases it. */
+  /**
+   * Takes an amount without checking the limit, for a cost that can't be refused any more. A negative amount releases
+   * it.
+   */
   take(identity: string, amount = 1): void {
     const held = this.heldBy(identity) + amount;
     this.#total += amount;

@@ -96,7 +96,10 @@ function claimed(log: PublicationLog, position: number, source: AtomicBuffer, le
   return position;
 }
 
-/** Threads take long to load; without this the first one would be done before the last one starts. */
+/**
+ * Waits until all threads are ready. Threads take long to load, so otherwise the first would be done before the last
+ * starts.
+ */
 function waitForOthers(control: Int32Array, producerCount: number): void {
   let readyCount = Atomics.add(control, READY_COUNT_INDEX, 1) + 1;
   Atomics.notify(control, READY_COUNT_INDEX);

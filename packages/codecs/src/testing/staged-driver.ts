@@ -55,9 +55,9 @@ export class StagedDriver {
   }
 
   /**
-   * Adds a counter of a stream. Its owner is the client with the counter's id.
+   * Adds a counter of a stream. Its owner is a client whose id equals the counter's id.
    *
-   * @param sourceId of the publication or image.
+   * @param sourceId the registration id of the publication or image.
    */
   addToStream(name: keyof typeof DRIVER_COUNTERS, sourceId: number, streamId = 10, channel = 'aeron:ipc'): number {
     const id = this.add(

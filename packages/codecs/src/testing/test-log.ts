@@ -192,7 +192,8 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
   return producer;
 }
 
-// For tests: creates log files. Drivers create a file and initialise it in different agents.
+// For tests: creates and initialises log files in one step. Drivers can't use this, because they do the two steps in
+// different agents.
 
 /**
  * Creates the file of a new log and initialises its metadata.

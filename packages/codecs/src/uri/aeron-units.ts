@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps a channel valid for Java, which does not know the units `m`, `h` and `d` of a duration (ADR 249). */
+/** Keeps a channel valid for Java Aeron, which does not know the duration units `m`, `h` and `d` (ADR 249). */
 import { formatDurationNs, parseDurationNs } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const DURATION_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
   kind.name === 'duration' ? [name] : [],
 );
-/** The value of a parameter that is a duration, or the timeout within `fc`. */
+/** Matches a duration in `m`, `h` or `d`, as the value of a duration parameter or as the timeout within `fc`. */
 const LONG_DURATION = new RegExp(
   `(?<=[?|](?:(?:${DURATION_NAMES.join('|')})=|fc=[^|]*,t:))\\d+[mhdMHD](?=[|,]|$)`,
   'g',
@@ -17,11 +17,15 @@ const CHANNEL_FIELD = /(channel|destination)$/i;
 function withAeronUnits(channel: string): string {
   return channel.replace(LONG_DURATION, (text) => {
     const durationNs = parseDurationNs(text);
-    return durationNs === undefined ? text : formatDurationNs(durationNs); // the driver refuses it, and says why
+    // An invalid duration stays as it is, so that the driver refuses it and says why.
+    return durationNs === undefined ? text : formatDurationNs(durationNs);
   });
 }
 
-/** Does the same for each field of a message that holds a channel. @returns `fields` itself if none has changed. */
+/**
+ * Applies `withAeronUnits` to each field of a message that holds a channel.
+ * @returns `fields` itself if no field has changed.
+ */
 export function channelsWithAeronUnits<Fields extends object>(fields: Fields): Fields {
   let result = fields;
   for (const name in fields) {

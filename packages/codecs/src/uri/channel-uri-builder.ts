@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates channel URIs from typed values: `channelUri({...})`, and a builder like that of Java Aeron. Both follow
- * from `URI_PARAMETERS`.
+ * Creates channel URIs from typed values, either with `channelUri({...})` or with a builder like Java Aeron's. Both
+ * take their parameters from the table `URI_PARAMETERS`.
  */
 import { AeronError } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
@@ -62,7 +62,7 @@ type ParameterMethods<Self> = { [K in UriParameterKey]: ParameterMethod<K, Self>
 class Builder {
   #prefix = '';
   #media: string | undefined;
-  /** Whether a session id is a tag if it is set as a number. */
+  /** Whether a number that is passed to `sessionId` is treated as a tag, and not as the session id itself. */
   #isSessionIdTagged = false;
   readonly #values = new Map<UriParameterKey, unknown>();
 
@@ -222,13 +222,21 @@ for (const key of URI_PARAMETER_KEYS) {
 export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUriStringBuilder>, 'tags'> {
   /** `aeron-spy`, or empty. */
   prefix(): string;
-  /** @param prefix null removes it. @throws AeronError INVALID_ARGUMENT unless it is `aeron-spy` or empty. */
+  /**
+   * Sets the prefix.
+   *
+   * @param prefix the new prefix, or null to remove it.
+   * @throws AeronError INVALID_ARGUMENT unless the prefix is `aeron-spy` or empty.
+   */
   prefix(prefix: string | ChannelUri | null): this;
   /** `udp` or `ipc`. */
   media(): string | undefined;
-  /** @throws AeronError INVALID_ARGUMENT unless it is `udp` or `ipc`. */
+  /** Sets the media. @throws AeronError INVALID_ARGUMENT unless the media is `udp` or `ipc`. */
   media(media: string | ChannelUri): this;
-  /** The tag of the channel and that of the publication or subscription, as `<channel>[,<entity>]`. 64-bit numbers. */
+  /**
+   * Returns the tags as `<channel>[,<entity>]`. The first tag identifies the channel, and the second identifies the
+   * publication or subscription. Both are 64-bit numbers.
+   */
   tags(): string | undefined;
   /** Sets both tags. @param tags null removes them. */
   tags(tags: string | ChannelUri | null | undefined): this;
@@ -242,9 +250,9 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   isSessionIdTagged(isTagged: boolean): this;
   /**
    * Sets `fc=tagged`: the slowest receiver with `groupTag` limits the sender. The publication is connected if there are
-   * `minGroupSize` of them. For null, the driver uses its settings.
+   * `minGroupSize` such receivers. If an argument is null, the driver uses its own setting for that value.
    *
-   * @param timeout such as `5s`, or null.
+   * @param timeout a duration such as `5s`, or null.
    */
   taggedFlowControl(groupTag: bigint | number | null, minGroupSize: number | null, timeout: string | null): this;
   /**
@@ -260,7 +268,7 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   clear(): this;
   /** @throws AeronError INVALID_ARGUMENT if parameters contradict each other. */
   validate(): this;
-  /** @throws AeronError INVALID_ARGUMENT without media. */
+  /** Returns the URI. @throws AeronError INVALID_ARGUMENT if the media has not been set. */
   build(): string;
   toString(): string;
 }
@@ -312,7 +320,7 @@ function invalidArgument(message: string): AeronError {
   return new AeronError('INVALID_ARGUMENT', message);
 }
 
-// Reads the parameters of a channel URI as typed values and checks their bounds. Pure.
+// Reads the parameters of a channel URI as typed values and checks their bounds. These functions have no side effects.
 
 /** Typed parameters of a URI, by the names that they have in code. */
 export type ChannelParams = { readonly [K in UriParameterKey]?: UriParameterValue<K> };
@@ -341,9 +349,9 @@ export function uriFlag(uri: ChannelUri, key: FlagKey, defaultValue: boolean): b
 const TAG = int64();
 
 /**
- * Reads one half of `tags`.
+ * Reads the channel tag or the entity tag from the parameter `tags`.
  *
- * @returns undefined when the URI does not contain it.
+ * @returns undefined when the URI does not contain that tag.
  * @throws AeronError INVALID_URI unless the tag is a 64-bit number.
  */
 export function uriTag(uri: ChannelUri, owner: 'channel' | 'entity'): bigint | undefined {
@@ -354,7 +362,7 @@ export function uriTag(uri: ChannelUri, owner: 'channel' | 'entity'): bigint | u
 /**
  * Checks a value that does not come from a URI, such as a setting or a field of a frame.
  *
- * @returns the problem with the parameter's name and value, or undefined.
+ * @returns an error text that includes the parameter's name and value, or undefined if the value is valid.
  */
 export function parameterProblem<K extends UriParameterKey>(key: K, value: UriParameterInput<K>): string | undefined {
   const accepted = parameterKind(key).accept(value);

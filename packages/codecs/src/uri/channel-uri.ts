@@ -44,8 +44,8 @@ export class ChannelUri {
   }
 
   /**
-   * If a parameter occurs twice, the last value is used. As in Java Aeron, unknown media are only refused if there
-   * are no parameters. Use `isUdp` or `isIpc` to check them.
+   * Parses a channel URI. If a parameter occurs twice, the last value is used. As in Java Aeron, an unknown media is
+   * refused only if the URI has no parameters, so check the media with `isUdp` or `isIpc`.
    *
    * @throws AeronError INVALID_URI for a malformed URI.
    */
@@ -201,12 +201,12 @@ export class ChannelUri {
     return this.#prefix === SPY_QUALIFIER;
   }
 
-  /** The first one of `tags`. */
+  /** The tag of the channel, which is the first value of the parameter `tags`. */
   get channelTag(): string | undefined {
     return this.#tag(0);
   }
 
-  /** The second one of `tags`. It belongs to a publication or subscription. */
+  /** The tag of the publication or subscription, which is the second value of the parameter `tags`. */
   get entityTag(): string | undefined {
     return this.#tag(1);
   }
@@ -225,6 +225,8 @@ export class ChannelUri {
   }
 
   /**
+   * Sets a parameter.
+   *
    * @returns the previous value.
    * @throws AeronError INVALID_URI if key or value contains a separator.
    */
@@ -240,14 +242,14 @@ export class ChannelUri {
     return before;
   }
 
-  /** @returns the previous value. */
+  /** Removes a parameter. @returns the previous value. */
   remove(key: string): string | undefined {
     const before = this.#parameters.get(key);
     this.#parameters.delete(key);
     return before;
   }
 
-  /** Also true for an empty value. */
+  /** Whether the URI has this parameter, even with an empty value. */
   containsKey(key: string): boolean {
     return this.#parameters.has(key);
   }
@@ -299,7 +301,7 @@ export class ChannelUri {
     }
   }
 
-  /** Ignores the order of the parameters. */
+  /** Whether both URIs have the same prefix, media and parameters. The order of the parameters does not matter. */
   equals(that: ChannelUri): boolean {
     return (
       this.#prefix === that.#prefix &&
@@ -309,7 +311,7 @@ export class ChannelUri {
     );
   }
 
-  /** The URI, which `parse` reads back to an equal one. */
+  /** Returns the URI as text. Parsing that text gives an equal ChannelUri. */
   toString(): string {
     const prefix = this.#prefix === '' ? '' : SPY_PREFIX;
     const parameters = [...this.#parameters].map(([key, value]) => `${key}=${value}`).join('|');

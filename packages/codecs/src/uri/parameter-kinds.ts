@@ -5,7 +5,7 @@
  */
 import { AeronError, formatDurationNs, formatSize, INT32_MAX, parseDurationNs, parseSize } from '@aeron/core/internal';
 
-/** Describes an invalid value. The text follows the value: `must be at least 1`. */
+/** Says why a value is invalid, such as `must be at least 1`. An error message puts this text after the value. */
 export class ParameterProblem {
   readonly text: string;
 
@@ -14,9 +14,9 @@ export class ParameterProblem {
   }
 }
 
-/** One kind. `V` is the type of the parsed value; `G` is what a program may pass instead. */
+/** A kind of parameter value. `V` is the type of the parsed value, and `G` is the type that a program may pass. */
 export interface ParameterKind<V, G = V> {
-  /** Shown in documentation. */
+  /** The name of the kind in the documentation. */
   readonly name: string;
   /** Only kinds that are numbers have bounds. */
   readonly bounds?: Bounds;
@@ -211,11 +211,14 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
 }
 
 /**
- * @returns NaN unless the text is a whole number. A number too large to be exact is rounded; the bounds then refuse it.
+ * Parses a whole number. A number that is too large to be exact is rounded, and the caller's bounds check then refuses
+ * it.
+ *
+ * @returns NaN unless the text is a whole number.
  */
 function wholeNumber(given: string): number {
   const value = WHOLE_NUMBER.test(given) ? Number(given) : Number.NaN;
-  return value === 0 ? 0 : value; // not -0
+  return value === 0 ? 0 : value; // turns -0 into 0
 }
 
 // The error for a channel URI that can't be used.

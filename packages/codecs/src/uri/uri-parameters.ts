@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The table of all parameters of channel URIs, in the order in which they are written. The typed options, the builder,
- * the validation in client and driver, and the documentation follow from it. The defaults are settings of the driver.
+ * the validation in client and driver, and the documentation are derived from this table. The table has no default
+ * values, because those are settings of the driver.
  */
 import { widenTexts } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
@@ -27,12 +28,15 @@ export interface ParameterRow {
   /** Name in the URI. */
   readonly name: string;
   readonly kind: ParameterKind<unknown, never>;
-  /** Where it has an effect: P publications, S subscriptions, D destinations, C clients only. */
+  /**
+   * Letters that say where the parameter has an effect: P for publications, S for subscriptions, D for destinations,
+   * and C for clients only.
+   */
   readonly sides: string;
   readonly doc: string;
 }
 
-/** By name in options and in the builder. */
+/** All parameters of channel URIs, keyed by the name that each has in the options and in the builder. */
 export const URI_PARAMETERS = /* @__PURE__ */ widenTexts({
   tags: {
     name: 'tags',
@@ -300,7 +304,7 @@ export type UriParameterValue<K extends UriParameterKey> = Kind<K> extends Param
 export type UriParameterInput<K extends UriParameterKey> =
   Kind<K> extends ParameterKind<infer V, infer G> ? V | G : never;
 
-/** In the order in which parameters are written. */
+/** The keys of `URI_PARAMETERS`, in the order in which parameters are written to a URI. */
 export const URI_PARAMETER_KEYS = Object.keys(URI_PARAMETERS) as UriParameterKey[];
 
 /** How a parameter is parsed, checked and written. */

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** Generates TypeScript from an SBE schema file, or prints captured messages by it. */
+/** Generates TypeScript from an SBE schema file, or decodes and prints captured messages with that schema. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
@@ -9,7 +9,7 @@ import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
-/** `--import-extension none`: module names in imports have no end. */
+/** With `--import-extension none`, the module names in imports have no file extension. */
 const NO_EXTENSION = 'none';
 
 const settings = settingsTable({

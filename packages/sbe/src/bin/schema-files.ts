@@ -19,7 +19,7 @@ export function readIncludedFile(href: string, from: string): SchemaFile {
   return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
 }
 
-/** A mistake in a schema names its place, and needs no more words. */
+/** Returns no advice for a `SchemaError`, because its message already says where the mistake is and what to do. */
 export function advise(error: Error): readonly string[] | undefined {
   return error instanceof SchemaError ? [] : undefined;
 }

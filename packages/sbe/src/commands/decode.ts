@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads captured messages by a schema, without generated code. */
+/** Decodes captured messages directly from a schema, without generated code. */
 import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
 import { AeronError } from '@aeron/core/internal';
 import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';

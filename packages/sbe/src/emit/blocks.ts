@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Emits what a message and an element of a group have in common: their properties, and the copies to and from plain
- * objects.
+ * Emits the code that the classes of messages and of group elements have in common: their properties, and the methods
+ * that copy to and from plain objects.
  */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
 import { clearGaps, versionCheck } from './checks.ts';
@@ -39,7 +39,7 @@ export function plainInterface(name: string, fields: readonly string[]): string[
     : documented(doc, [`export interface ${name}Fields {`, ...fields, '}']);
 }
 
-/** One property for each field, group and data, and one block of lines for each. */
+/** Emits the accessors of all fields, constants, groups and data of a block. Each accessor is one array of lines. */
 export function blockAccessors(block: Block, scope: Scope): string[][] {
   return [
     ...block.fields.flatMap((field) => fieldAccessors(field, scope.schema, `'${scope.name}'`)),
@@ -147,7 +147,7 @@ export function objectMethods(block: Block, scope: Scope): string[][] {
   return plainMethods(scope.name, read, write);
 }
 
-/** `toObject` and `set`. */
+/** Emits the methods `toObject` and `set`, from the lines that read and write each field. */
 export function plainMethods(name: string, read: readonly string[], write: readonly string[]): string[][] {
   const type = `${name}Fields`;
   if (read.length === 0) {
@@ -166,7 +166,7 @@ export function plainMethods(name: string, read: readonly string[], write: reado
   ];
 }
 
-/** The row of a field in `toObject`. */
+/** Emits the line that copies a field into the result of `toObject`. */
 export function toPlain({ name, type, absent, sinceVersion }: Field): string {
   if (type.kind === 'number' && type.withExact) {
     return `${name}: exactValue(this.${name}Exact),`;
@@ -178,7 +178,7 @@ export function toPlain({ name, type, absent, sinceVersion }: Field): string {
   return `${name}: this.${name}${type.kind === 'bytes' ? '.slice()' : ''},`;
 }
 
-/** The statement of a field in `set`. */
+/** Emits the statement with which `set` writes a field. */
 export function fromPlain(field: Field, schema: Schema, owner: string): string {
   const { name, type, absent, sinceVersion } = field;
   const value = `values.${name}`;

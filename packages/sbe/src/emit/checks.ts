@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits what keeps wrong bytes off the wire: the checks of values and versions, and the clearing of unused bytes. */
+/** Emits the code that prevents invalid messages: it checks values and versions, and clears unused bytes. */
 import type { Field } from '../model/model.ts';
 import { is64Bit, plus } from '../model/numbers.ts';
 
 const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64: 'checkDouble' };
 
 /**
- * An expression that checks a single value or an element of an array, and results in what goes on the wire.
+ * Emits an expression that checks a single value or an array element, and evaluates to the value to write.
  *
- * @param owner expression with the name of the message, group or composite, for errors.
+ * @param owner an expression for the name of the message, group or composite, which errors mention.
  * @returns undefined for a field without checks.
  */
 export function checkedValue(
@@ -41,12 +41,15 @@ export function checkedValue(
   }
 }
 
-/** The statement that refuses to write a member into a message that is older than it; none if all versions have it. */
+/**
+ * Emits the statement that throws if a member is written to a message whose version does not have that member. Emits
+ * nothing if all versions have the member.
+ */
 export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'sinceVersion'>, owner: string): string[] {
   return sinceVersion === 0 ? [] : [`checkVersion(${owner}, '${name}', this.actingVersion, ${sinceVersion});`];
 }
 
-/** Statements that write zeros where none of the `used` ranges is. */
+/** Emits statements that zero all bytes outside the `used` ranges. */
 export function clearGaps(
   used: readonly Pick<Field, 'offset' | 'length'>[],
   length: number,

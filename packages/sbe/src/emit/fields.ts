@@ -35,7 +35,7 @@ function plainType(field: Field, schema: Schema): string {
   }
 }
 
-/** The row of the field in the interface of plain objects. */
+/** Emits the field's line in the interface that describes the plain object. */
 export function plainField(field: Field, schema: Schema): string {
   const type = plainType(field, schema);
   return canBeLeftOut(field, schema)
@@ -43,7 +43,10 @@ export function plainField(field: Field, schema: Schema): string {
     : `readonly ${field.name}: ${type};`;
 }
 
-/** The properties of one field. `owner` is an expression with the name of what has the field, for errors. */
+/**
+ * Emits the properties of one field. `owner` is an expression for the name of the message, group or composite that
+ * contains the field, which errors mention.
+ */
 export function fieldAccessors(field: Field, schema: Schema, owner: string): string[][] {
   const { name, type, offset, length } = field;
   const at = offset === 0 ? 'this.offset' : `this.offset + ${offset}`;
@@ -87,7 +90,7 @@ export function fieldAccessors(field: Field, schema: Schema, owner: string): str
       const path = owner.startsWith("'") ? `${owner.slice(0, -1)}.${name}'` : `\`\${${owner}}.${name}\``;
       const older =
         field.sinceVersion > 0 ? [`if (this.actingVersion < ${field.sinceVersion}) {`, 'return undefined;', '}'] : [];
-      // Created at its first use, so that a new cursor of a group is cheap.
+      // The composite's flyweight is created at its first use, so that creating a cursor for a group stays cheap.
       const create = `this.#${name}Window ??= new ${type.name}Flyweight(${path});`;
       return [
         [`#${name}Window: ${type.name}Flyweight | undefined;`],
@@ -131,7 +134,7 @@ function readValue(field: Field, value: Value): string[] {
   return body(`get ${name}(): ${type}`, [...older, `const value = ${value.wire};`, result], docOf(field));
 }
 
-/** A getter that returns the absent value for an older sender. */
+/** Emits a getter that returns the field's `absent` value if the sender's version does not have the field. */
 function versioned(field: Field, type: string, expression: string): string[] {
   const { name, sinceVersion, absent } = field;
   const result =
@@ -139,7 +142,7 @@ function versioned(field: Field, type: string, expression: string): string[] {
   return getter(name, type, result, docOf(field));
 }
 
-/** A cast needs parentheses inside a larger expression. */
+/** Puts an expression in parentheses if it ends with a cast, so that it can be part of a larger expression. */
 function operand(expression: string): string {
   return / as \w+$/.test(expression) ? `(${expression})` : expression;
 }
@@ -157,11 +160,13 @@ export function constantAccessor({ name, value, type, doc }: Constant): string[]
   return getter(name, type, value, doc);
 }
 
-// Emits the properties of a field that has a fixed number of numbers.
+// Emits the properties of a field that is a fixed-length array of numbers.
 
 type ArrayType = Extract<FieldType, { readonly kind: 'array' }>;
 
-/** All elements as an array, one element by its index, and a setter for all. */
+/**
+ * Emits a getter for the whole array, a method that reads one element by its index, and a setter for the whole array.
+ */
 function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: string, owner: string): string[][] {
   const { name, doc, sinceVersion } = field;
   const { encoding, count, isBigint } = type;
@@ -173,7 +178,8 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
       ? readBigint(encoding, isLittleEndian, elementAt)
       : readNumber(encoding, isLittleEndian, elementAt);
   const checked = checkedValue(field, owner, 'element') ?? 'element';
-  // An array that was left out is read as null values, which may lie outside of the range.
+  // An array that was left out reads as null values, which may be outside the range. So the setter accepts the null
+  // value without the range check.
   const nullElement = `${field.range?.nullValue}${isBigint ? 'n' : ''}`;
   const allowsNull = field.absent !== '' && (isBigint || !is64Bit(encoding));
   const wire = allowsNull ? `Object.is(element, ${nullElement}) ? element : ${checked}` : checked;
@@ -204,22 +210,22 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
   ];
 }
 
-// How single values are read and written: what stands on the wire, what the API has, and the value that means that
-// there is none.
+// Builds the expressions that read and write a single value. They convert between the encoded value and the type in the
+// API, and give the null value, which means "no value".
 
 /** Expressions for one value. */
 export interface Value {
   /** Type in the API. */
   readonly type: string;
-  /** Reads what stands on the wire. */
+  /** The expression that reads the encoded value. */
   readonly wire: string;
-  /** From what stands on the wire to the type of the API. */
+  /** Converts an expression for the encoded value to the type in the API. */
   readonly decode: (wire: string) => string;
-  /** From the type of the API to what stands on the wire. */
+  /** Converts an expression with the type of the API to the encoded value. */
   readonly encode: (value: string) => string;
-  /** Statement that writes it. */
+  /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
-  /** The value on the wire that means that there is none, when reading and when writing. */
+  /** The null value as source text, in one form to compare with after reading and in another form to write. */
   readonly nothing: { readonly read: string; readonly written: string };
 }
 
@@ -232,7 +238,11 @@ function isSingle(type: FieldType): type is SingleType {
   return !['text', 'bytes', 'array', 'composite'].includes(type.kind);
 }
 
-/** @param at where the value is, as an expression. */
+/**
+ * Builds the expressions for a single value of this type.
+ *
+ * @param at an expression for the value's offset in the buffer.
+ */
 function singleValue(type: SingleType, nullValue: string | undefined, schema: Schema, at: string): Value {
   const { isLittleEndian } = schema;
   const nothing = nothingOf(type, nullValue ?? '');
@@ -284,14 +294,20 @@ function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): strin
   return type.kind === 'char' ? 'string' : type.kind;
 }
 
-/** The same null value is a number or a bigint, depending on how it is read. */
+/**
+ * Returns the source text of the null value, for reading and for writing. A 64-bit null value is always written as a
+ * bigint, but is compared as a number if the field is read as a number.
+ */
 function nothingOf(type: SingleType, nullValue: string): Value['nothing'] {
   const is64 = type.kind !== 'char' && is64Bit(type.encoding);
   const written = is64 ? `${nullValue}n` : nullValue;
   return { read: type.kind !== 'number' || !is64 ? written : numberText(nullValue), written };
 }
 
-/** A number as source text that a reader can check, and that linters accept: large ones are powers of two. */
+/**
+ * Formats a number as source text that people can verify and that linters accept. A number beyond the safe integers is
+ * written as a power of two, or else converted from a bigint.
+ */
 function numberText(value: string): string {
   const number = Number(value);
   if (Number.isSafeInteger(number) || Number.isNaN(number)) {
@@ -305,12 +321,15 @@ function numberText(value: string): string {
   return number < 0 ? `-(${power})` : power;
 }
 
-/** The condition under which the value that was read as `name` stands for no value. */
+/** Emits the condition that is true if the variable `name` holds the null value. */
 function isNothing(value: Value, name: string): string {
   return value.nothing.read === 'NaN' ? `Number.isNaN(${name})` : `${name} === ${value.nothing.read}`;
 }
 
-/** The getter with the other type of a 64-bit field: its name, type and expressions. */
+/**
+ * A 64-bit field can have a second getter: a bigint for a number field, or a number for a bigint field. Returns the
+ * name and the expressions of that getter, or undefined if the field has none.
+ */
 function otherValue(field: Field, schema: Schema, at: string): { name: string; value: Value } | undefined {
   const { name, type, nullValue } = field;
   if (type.kind === 'number' && type.withExact && is64Bit(type.encoding)) {

@@ -9,13 +9,13 @@ import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types
 
 /** How generated code finds other code. */
 export interface Target {
-  /** First lines of a file that was generated for this name. */
+  /** Returns the first lines of the generated file for the definition with this name. */
   readonly heading: (name: string) => string;
-  /** End of the names of modules that the generated code imports from its own folder, such as `.js`. */
+  /** The file extension, such as `.js`, with which generated code imports modules from its own folder. */
   readonly extension: string;
   /** Module with the type AtomicBuffer. */
   readonly bufferModule: string;
-  /** Module with what generated messages share. */
+  /** The module with the helpers that all generated messages share. */
   readonly flyweightModule: string;
   /** Module with the type SbeSchema. */
   readonly schemaModule: string;
@@ -23,12 +23,12 @@ export interface Target {
 
 /** One generated file. */
 export interface EmittedFile {
-  /** Without a folder. */
+  /** The file's name, without a folder. */
   readonly name: string;
   readonly text: string;
 }
 
-/** What generated code takes from the flyweight module, each imported where the text uses it. */
+/** The names that generated code can import from the flyweight module. A file imports only those that it uses. */
 const SHARED = [
   'arrayIndex',
   'checkBoolean',
@@ -65,7 +65,7 @@ const SHARED = [
 ];
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|'[^'\n]*'|"(?:\\.|[^"\\\n])*"|`[^`]*`/g;
-/** A name that is neither a property nor being declared as one. */
+/** Matches an identifier in generated code, except where it names a property in an access or a declaration. */
 const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
 /** The file of an enumeration, set, composite or message. */

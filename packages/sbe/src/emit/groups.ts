@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the class of a repeating group: one window that moves over the elements. */
+/** Emits the class of a repeating group. It is one flyweight that moves from element to element. */
 import { ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { plus, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
@@ -21,10 +21,11 @@ import { body, documented, getter, joined } from './source-text.ts';
 const MAX_COUNT = 2 ** 31 - 1;
 
 /**
- * The top-level snippets of a group: first those of the groups inside it, then its own.
+ * Emits the top-level snippets of a group: first those of its nested groups, then its own.
  *
- * @param around scope of the message or group that the group belongs to.
- * @param outerTail bytes of what follows the group in the message while nothing is set.
+ * @param around the scope of the message or group that contains this group.
+ * @param outerTail the encoded bytes of the groups and data that follow this group in the message, while they are
+ * empty.
  */
 export function emitGroup(around: Scope, group: Group, outerTail: readonly number[]): string[][] {
   const { schema } = around;
@@ -43,7 +44,7 @@ export function emitGroup(around: Scope, group: Group, outerTail: readonly numbe
   ];
 }
 
-/** The constant with the bytes of groups and data that are not set. */
+/** Emits the constant that holds the encoding of empty groups and data. */
 export function emptyTailConstant(scope: Scope, bytes: readonly number[], of: string): string[] {
   const value = bytes.some((byte) => byte !== 0)
     ? `Uint8Array.of(${bytes.join(', ')})`
@@ -67,7 +68,7 @@ function emitClass(group: Group, scope: Scope, hasTail: boolean): string[] {
   return [`export class ${scope.name} {`, ...joined(members), '}'];
 }
 
-/** The state of the window, and the methods that move it to a group. */
+/** Emits the fields of the group's flyweight, and the methods that point it at a group in a buffer. */
 function wrapMembers(group: Group, { schema }: Scope): string[][] {
   const { header } = group;
   return [
@@ -130,7 +131,7 @@ function addMembers({ header, counts }: Group, scope: Scope, hasTail: boolean): 
     body(
       'add(): this',
       [
-        // Another cursor may have added elements.
+        // The count is read again, because another cursor may have added elements.
         `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countAt)};`,
         'while (this.hasNext) {',
         'this.#advance();',
@@ -183,7 +184,7 @@ function positionMembers(group: Group, scope: Scope): string[][] {
   ];
 }
 
-/** SBE keeps the largest value for "no value". */
+/** Returns the largest element count for an encoding. SBE reserves the encoding's largest value for "no value". */
 function maxCount(encoding: Encoding): number {
   return Math.min(MAX_COUNT, 2 ** (8 * ENCODING_LENGTH[encoding]) - 2);
 }
@@ -214,7 +215,8 @@ function endFunction(group: Group, scope: Scope): string[] {
     '}',
     'return end > limit ? -1 : end;',
   ];
-  // Elements without bytes are not bounded by the length of the message.
+  // Elements can have a length of 0, and then the message length does not limit their count. So the generated code also
+  // refuses a very large count.
   const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
   const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
   return body(

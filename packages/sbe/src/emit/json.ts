@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits `toJSON`, and the layout by which it reads. */
+/** Emits the method `toJSON`, and the layout that tells it how to read the fields. */
 
 import type { Block, Composite } from '../model/model.ts';
 import { blockLayout, compositeLayout, type LayoutTypes } from './layouts.ts';
@@ -7,7 +7,9 @@ import { groupName, type Scope } from './parts.ts';
 import { body, documented } from './source-text.ts';
 
 const DOC = 'For `JSON.stringify`: enumerations by name, 64-bit integers and decimals as exact strings.';
-/** The source text of objects that stand for a name in the generated code. */
+/**
+ * Maps placeholder objects in a layout to the source text that replaces them, which is a name in the generated code.
+ */
 const REFERENCES = new WeakMap<object, string>();
 
 function reference(source: string): Record<string, never> {
@@ -25,7 +27,7 @@ function typesIn(owner: string): LayoutTypes {
   };
 }
 
-/** The members of a message or group, whose class has this name. */
+/** Emits `LAYOUT` and `toJSON` for the class `className` of a message or group. */
 export function blockJson(block: Block, { schema, name }: Scope, className: string): string[][] {
   if (!schema.isForUsers) {
     return [];
@@ -41,7 +43,7 @@ export function blockJson(block: Block, { schema, name }: Scope, className: stri
   ];
 }
 
-/** The members of a composite. */
+/** Emits `LAYOUT` and `toJSON` for the class of a composite. */
 export function compositeJson(composite: Composite): string[][] {
   const { name, schema, length } = composite;
   const reader = `new SbeJsonReader(this.buffer, this.offset, ${schema.isLittleEndian})`;

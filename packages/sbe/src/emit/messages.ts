@@ -111,7 +111,7 @@ function emitClass(message: Message, scope: Scope): string[] {
   return [`export class ${name}Flyweight implements SbeFlyweight {`, ...joined(blocks), '}'];
 }
 
-/** Statements that write zeros to what a header has besides the four standard numbers. */
+/** Emits statements that zero all bytes of a message header except its four standard numbers. */
 function clearHeader({ header, isForUsers }: Schema): string[] {
   const used = [header.blockLength, header.templateId, header.schemaId, header.version]
     .filter(({ constant }) => constant === undefined)

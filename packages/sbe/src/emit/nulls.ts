@@ -3,7 +3,10 @@
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
 import { is64Bit, plus, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
-/** A field as a row of numbers. `at` is the place of the one with the number `index`. */
+/**
+ * Describes a field as a sequence of numbers. `at` is an expression for the offset of the element whose number is in
+ * the variable `index`.
+ */
 function elementsOf({ type, offset, length, range }: Field): {
   encoding: Encoding;
   count: number;
@@ -28,7 +31,7 @@ export function writeNull(field: Field, { isLittleEndian }: Schema): string {
   return count === 1 ? write : `for (let index = 0; index < ${count}; index++) {\n${write}\n}`;
 }
 
-/** The condition that a member of a composite holds what {@link writeNull} writes. */
+/** Emits the condition that is true if a member of a composite holds the null value, as {@link writeNull} writes it. */
 export function holdsNull(field: Field, { isLittleEndian }: Schema): string {
   if (field.type.kind === 'composite') {
     return `this.${field.name}.isNull`;

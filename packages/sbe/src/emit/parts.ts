@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where groups and variable-length data are. They follow the block one after the other, so each place depends on what
- * is before it, and the expressions that find it are built here.
+ * Builds the expressions that locate groups and variable-length data, which are called parts here. The parts follow the
+ * fixed block one after the other, so the offset of each part depends on the parts before it.
  */
 import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
 import { bytesOf, readNumber } from '../model/numbers.ts';
 
-/** What a block belongs to. */
+/** The message or group for whose block code is being emitted. */
 export interface Scope {
   readonly schema: Schema;
   /** Name of the message or group without a suffix. */
   readonly name: string;
-  /** The constant that has the bytes behind the block while nothing is set: empty groups and data. */
+  /** The name of the generated constant with the bytes that follow the block while all groups and data are empty. */
   readonly emptyTail: string;
-  /** The part of those bytes that belongs to what is around a group. */
+  /**
+   * The end of those bytes, which encodes the later groups and data of the enclosing message or group. Empty for a
+   * message.
+   */
   readonly outerTail: readonly number[];
 }
 
@@ -41,13 +44,14 @@ export function prefixLength(data: Data): number {
 
 /** Reads the length of the data that starts at `start`. */
 export function dataLength(data: Data, { isLittleEndian }: Schema, start: string): string {
-  // Lengths beyond 2^31 are refused before, so the signed method serves.
+  // Lengths beyond 2^31 have already been refused, so a u32 length can be read with the signed method.
   const encoding = data.lengthEncoding === 'u32' ? 'i32' : data.lengthEncoding;
   return readNumber(encoding, isLittleEndian, `${start} - ${prefixLength(data)}`);
 }
 
 /**
- * The last argument of functions that read or write the length of data; none for the usual one, a little-endian u32.
+ * Emits the last argument of the functions that read or write a data length, which names the length's encoding. The
+ * argument is left out for the usual encoding, a little-endian u32.
  */
 export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
   if (data.lengthEncoding === 'u8') {
@@ -58,10 +62,10 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
 }
 
 /**
- * Statements that return where the part with this number starts: at the length of data, or at the header of a group.
- * The number behind the last part stands for the end of the block.
+ * Emits statements that return the start offset of the part at `index`. Data starts with its length, and a group with
+ * its header. An index after the last part gives the end of the whole block.
  *
- * @param change added to the result, such as ` + 4`.
+ * @param change source text that is added to the result, such as ` + 4`.
  */
 export function returnStart(scope: Scope, block: Block, index: number, change = ''): string[] {
   const parts = partsOf(block);
@@ -72,7 +76,7 @@ export function returnStart(scope: Scope, block: Block, index: number, change = 
     if (part.sinceVersion <= version) {
       return [...statements, ...result];
     }
-    // An older sender does not have it, so that this part follows the one before.
+    // A message of an older version lacks this part. The wanted offset is then the end of an earlier part.
     statements.push(`if (this.actingVersion >= ${part.sinceVersion}) {`, ...result, '}');
   }
   return [...statements, `return this.offset + this.actingBlockLength${change};`];
@@ -80,7 +84,8 @@ export function returnStart(scope: Scope, block: Block, index: number, change = 
 
 function returnEnd(scope: Scope, part: Part, change: string): string[] {
   if (!isGroup(part)) {
-    // The offset is computed once. Twice would double the time with each further field.
+    // The offset is stored in a variable. It depends on all earlier data fields, so computing it twice would double the
+    // time with each further field.
     return [
       `const start = this.${part.name}Offset;`,
       `return start + ${dataLength(part, scope.schema, 'start')}${change};`,

@@ -26,7 +26,7 @@ export function joined(blocks: readonly (readonly string[])[]): string[] {
   return blocks.flatMap((block, index) => (index === 0 ? block : ['', ...block]));
 }
 
-/** File names in the order in which the formatter wants modules: without regard to the extension. */
+/** Sorts file names as the formatter sorts imports, which ignores the file extension. */
 export function byModule(fileNames: readonly string[]): string[] {
   const key = (name: string): string => name.replace(/\.ts$/, '');
   return [...fileNames].sort((a, b) => (key(a) < key(b) ? -1 : 1));

@@ -29,7 +29,7 @@ export function emitFlagSet({ name, doc, encoding, bits }: FlagSet): string[][] 
   return [documented(about, [`export const ${name} = {`, ...rows, '} as const;'])];
 }
 
-/** A composite: a window on its fields, without a header. */
+/** Emits the flyweight class of a composite. Unlike a message, a composite has no header. */
 export function emitComposite(composite: Composite): string[][] {
   const { schema, name, doc, fields, constants } = composite;
   const gaps = clearGaps(fields, composite.length);

@@ -28,8 +28,9 @@ export type TextEncoding = 'ascii' | 'latin1' | 'utf8';
 /** How a fixed field is presented to the user of the generated class. */
 export type FieldType =
   /**
-   * `number`; exact to 2^53. `withExact` adds a getter with all 64 bits, and bigints can be set, too.
-   * `isWide`, for a little-endian i64: a value beyond 2^53 is a bigint, so that none is rounded.
+   * A `number`, which is exact up to 2^53. With `withExact`, the field also has a getter with all 64 bits, and its
+   * setter also takes bigints. With `isWide`, which is for a little-endian i64, a value beyond 2^53 is given as a
+   * bigint, so that no value is rounded.
    */
   | { readonly kind: 'number'; readonly encoding: Encoding; readonly withExact: boolean; readonly isWide?: boolean }
   /** `bigint` with all 64 bits. `withNumber` adds a getter that returns a number, and numbers can be set, too. */
@@ -52,11 +53,17 @@ export type FieldType =
   /** Several fields as one. */
   | { readonly kind: 'composite'; readonly name: string };
 
-/** The values of a field, or of each of its elements, as decimal text. Characters are given by their codes. */
+/**
+ * The range of values that a field, or each of its elements, may have. The values are decimal text, and characters are
+ * given by their codes.
+ */
 export interface Range {
   readonly min: string;
   readonly max: string;
-  /** Written for "no value". A required member of a composite has one too, for a composite that is left out. */
+  /**
+   * The value that means "no value". A required member of a composite also has one, which is written when the whole
+   * composite is left out.
+   */
   readonly nullValue: string;
 }
 
@@ -71,11 +78,17 @@ export interface Field {
   readonly doc: string;
   /** First schema version that has the field. */
   readonly sinceVersion: number;
-  /** What the getter returns if the sender's version does not have the field, and for `nullValue`. Source text. */
+  /**
+   * The source text of what the getter returns if the sender's version lacks the field, or if the field holds
+   * `nullValue`.
+   */
   readonly absent: string;
-  /** What stands for no value on the wire, if the field can have none: a number or bigint as source text, or NaN. */
+  /**
+   * The encoded value that means "no value", as source text: a number, a bigint or NaN. Undefined if the field always
+   * has a value.
+   */
   readonly nullValue: string | undefined;
-  /** What setters accept. Without it they check nothing. */
+  /** The range that setters accept. Without a range, setters check nothing. */
   readonly range?: Range | undefined;
   /** Name of the set, if the number consists of flags. */
   readonly flags?: string | undefined;
@@ -98,7 +111,10 @@ export interface Data {
   readonly name: string;
   readonly encoding: TextEncoding | 'bytes';
   readonly lengthEncoding: 'u8' | 'u16' | 'u32' | 'u64';
-  /** Most bytes that the setter accepts. Without it the setter does not check the characters either. */
+  /**
+   * The maximum length in bytes that the setter accepts. If undefined, the setter checks neither the length nor the
+   * characters.
+   */
   readonly maxLength?: number;
   readonly doc: string;
   readonly sinceVersion: number;
@@ -118,7 +134,7 @@ export interface Block {
 export interface HeaderNumber {
   readonly offset: number;
   readonly encoding: Encoding;
-  /** The value, if it is not on the wire. */
+  /** The value of the number, if it is a constant and therefore not encoded. */
   readonly constant?: number;
 }
 
@@ -127,15 +143,18 @@ export interface Group extends Block {
   readonly name: string;
   readonly doc: string;
   readonly sinceVersion: number;
-  /** Default: the name of what is around the group, followed by its own. */
+  /**
+   * The name of the generated class. Default: the name of the enclosing message or group, followed by this group's
+   * name.
+   */
   readonly className?: string;
-  /** Least and most elements. */
+  /** The minimum and maximum number of elements. */
   readonly counts?: readonly [min: number, max: number];
-  /** What is in front of the elements. */
+  /** The layout of the group's header, which precedes the elements. */
   readonly header: { readonly length: number; readonly blockLength: HeaderNumber; readonly count: HeaderNumber };
 }
 
-/** What is in front of each message. */
+/** The layout of the header that precedes each message. */
 export interface MessageHeader {
   readonly length: number;
   readonly blockLength: HeaderNumber;
@@ -146,7 +165,7 @@ export interface MessageHeader {
 
 /** What all messages of a schema share. */
 export interface Schema {
-  /** PascalCase; starts the names of what belongs to the whole schema. */
+  /** The schema's name in PascalCase. Generated names that belong to the whole schema begin with it. */
   readonly name: string;
   readonly id: number;
   readonly version: number;
@@ -155,14 +174,14 @@ export interface Schema {
   readonly source: string;
   readonly isLittleEndian: boolean;
   /**
-   * Whether messages have `toJSON` and clear their unused bytes. Those of our own tables do not: they are loaded by
-   * every server, and files keep other data between their fields.
+   * Whether the generated messages have `toJSON` and clear their unused bytes. This is false for the schemas in this
+   * repository's own tables: every server loads their code, and files store other data between their fields.
    */
   readonly isForUsers: boolean;
   readonly header: MessageHeader;
 }
 
-/** What has a file of its own. */
+/** A definition that is generated into a file of its own. */
 export interface Named {
   readonly name: string;
   /** Name of the file without its extension. Default: `name` in kebab case. */
@@ -205,7 +224,8 @@ export interface Message extends Block, Named {
   readonly sinceVersion: number;
   readonly doc: string;
   /**
-   * Whether constants for the offsets of the fields are wanted, for fields that are also reached with ordered accesses.
+   * Whether to emit constants for the offsets of the fields. Code needs them if it also accesses the fields with atomic
+   * or ordered operations.
    */
   readonly withOffsets: boolean;
 }

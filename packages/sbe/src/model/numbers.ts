@@ -2,7 +2,7 @@
 /** Expressions that read and write numbers, by encoding and byte order. */
 import type { Encoding, HeaderNumber, Schema } from './model.ts';
 
-/** Little-endian encodings for which AtomicBuffer has methods, with the ends of their names. */
+/** The little-endian encodings for which AtomicBuffer has methods, with the suffixes of the method names. */
 const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
   i8: 'Int8',
   u8: 'Uint8',
@@ -12,7 +12,7 @@ const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
   i64: 'Int64Unaligned',
 };
 
-/** Ends of the names of DataView's methods. */
+/** The suffixes of the names of DataView's methods, by encoding. */
 const VIEW_METHODS: Readonly<Record<Encoding, string>> = {
   i8: 'Int8',
   u8: 'Uint8',
@@ -85,14 +85,17 @@ export function bytesOf(value: number, length: number, isLittleEndian: boolean):
   return isLittleEndian ? bytes : bytes.reverse();
 }
 
-/** The place `offset` bytes behind `at`. */
+/** Emits the expression `at` plus `offset` bytes. */
 export function plus(at: string, offset: number): string {
   return offset === 0 ? at : `${at} + ${offset}`;
 }
 
-/** Reads a number of the header at `start` in the variable `buffer`. */
+/**
+ * Emits an expression that reads one number of a header. The header is at the offset `start` in the variable `buffer`.
+ */
 export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
-  // Each message has its header read several times, so that saves a call of the buffer's method.
+  // The DataView is used directly, which saves a call of the buffer's method. That matters because each message's
+  // header is read several times.
   const read = is64Bit(encoding) ? readNumber : readByView;
   return constant?.toString() ?? read(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
 }

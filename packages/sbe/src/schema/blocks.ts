@@ -14,10 +14,10 @@ import { textEncodingOf } from './values.ts';
 const ORDER = ['field', 'group', 'data'];
 
 /**
- * Reads what a message or group consists of.
+ * Reads the fields, groups and data of a message or group.
  *
- * @param owner name of the message or group in the code.
- * @param sinceVersion first schema version with the message. Every sender has the fields of that version.
+ * @param owner the name of the message or group in the generated code.
+ * @param sinceVersion the first schema version that has the message. Every sender has the fields of that version.
  */
 export function readBlock(element: Element, types: Types, owner: string, sinceVersion: number): Block {
   const names = new MemberNames();
@@ -119,7 +119,10 @@ function readGroup(
   return { className, doc: child.doc, header, counts: [min, max], ...block };
 }
 
-/** As in sbe-tool, the bytes follow their length directly, whatever else the composite has. */
+/**
+ * Reads a `<data>` element. As in sbe-tool, the bytes directly follow their length, and other members of the composite
+ * are ignored.
+ */
 function readData(child: Element, types: Types, names: MemberNames, sinceVersion: number): Data {
   const composite = types.composite(child.require('type'), child);
   const { place, max } = headerNumber(composite, 'length', types);

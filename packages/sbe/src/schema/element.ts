@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The elements of a schema file, each with its place, so that every error can say where it is. */
+/** The XML elements of a schema file. Each element knows its file and line, so that errors can name them. */
 import { parseXml, XmlElement, XmlError, XmlText } from '@rgrove/parse-xml';
 
 /** A schema file. */
 export interface SchemaFile {
-  /** As it is named in errors. */
+  /** The path by which errors name the file. */
   readonly path: string;
   readonly text: string;
 }
 
-/** Reads a file that another one includes. `href` is relative to the folder of the other one. */
+/** Reads an included file. `from` is the path of the including file, and `href` is relative to that file's folder. */
 export type ReadInclude = (href: string, from: string) => SchemaFile;
 
 /**
@@ -25,7 +25,7 @@ export class SchemaError extends Error {
   }
 }
 
-/** Takes a problem that does not keep the schema from being used. */
+/** Receives a warning about a problem that does not prevent the use of the schema. */
 export type Warn = (warning: SchemaError) => void;
 
 /** One element of a schema file. */
@@ -96,7 +96,10 @@ export class Element {
     return this.name.replace(/\W/g, '_').replace(/^(?=\d|$|__proto__$)/, '_');
   }
 
-  /** The children with these tags. sbe-tool ignores others, so they are only a warning. */
+  /**
+   * Returns the children that have one of these tags. Other children cause only a warning, because sbe-tool ignores
+   * them.
+   */
   childrenOf(tags: readonly string[], warn: Warn): Element[] {
     for (const child of this.children.filter(({ tag }) => !tags.includes(tag))) {
       warn(child.error('is ignored', `Known here: ${tags.map((tag) => `<${tag}>`).join(', ')}.`));

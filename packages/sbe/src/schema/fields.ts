@@ -13,7 +13,7 @@ export interface ResolvedType {
   readonly isOptional?: boolean;
   /** Missing for a composite. */
   readonly range?: Range;
-  /** The null value that a <type> states. As in sbe-tool, it counts only where the field is optional. */
+  /** The null value that a <type> declares. As in sbe-tool, it applies only to optional fields. */
   readonly optionalNull?: string | undefined;
   /** Name of the set. */
   readonly flags?: string;
@@ -22,10 +22,12 @@ export interface ResolvedType {
   readonly values?: ReadonlyMap<string, ConstantValue>;
 }
 
-/** What the getter returns if the sender does not have the field, where that is not undefined. */
+/**
+ * What the getter returns if the sender does not have the field, by kind of field. All other kinds return undefined.
+ */
 const EMPTY: Partial<Record<FieldType['kind'], string>> = { text: "''", bytes: 'new Uint8Array(0)', array: '[]' };
 
-/** A field of a type at a place. */
+/** Creates a field from its resolved type, and from its name, offset, description and first version. */
 export function fieldOf(
   resolved: ResolvedType,
   place: Pick<Field, 'name' | 'offset' | 'doc' | 'sinceVersion'>,
@@ -50,7 +52,7 @@ export function fieldOf(
   };
 }
 
-/** Ends of the names of further properties that a field of this type gets. */
+/** The name suffixes of the additional properties that a field of this type gets. */
 export function suffixesOf(type: FieldType): string[] {
   if (type.kind === 'array' || type.kind === 'text') {
     return [type.kind === 'array' ? 'At' : 'Bytes'];
@@ -58,7 +60,10 @@ export function suffixesOf(type: FieldType): string[] {
   return type.kind === 'bigint' && type.withNumber ? ['Number'] : [];
 }
 
-/** The offset of a field: the one that it states, or `end`, where the field before it ends. 0 states none. */
+/**
+ * Returns the offset of a field. If its `offset` attribute is missing or 0, the field starts at `end`, where the
+ * previous field ends.
+ */
 export function placeOf(element: Element, end: number): number {
   const offset = element.integer('offset', 0) || end;
   if (offset < end) {

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the composites in front of messages, groups and data. */
+/** Reads the composites that define the headers of messages, groups and data. */
 import { ENCODING_LENGTH, type Encoding, type HeaderNumber } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { Types } from './types.ts';
 
-/** Offsets in a buffer end here. */
+/** The largest possible offset in a buffer. */
 const MAX_INT32 = 2 ** 31 - 1;
 
-/** A number of a header, with the values that it may have as a count or length. */
+/**
+ * Finds the member `name` of a header's composite. Returns its place in the header, and the range that it may have as a
+ * count or length.
+ */
 export function headerNumber(
   composite: Element,
   name: string,
@@ -21,17 +24,21 @@ export function headerNumber(
       `Add <type name="${name}" primitiveType="uint16"/>; other integers work, too.`,
     );
   }
-  // A negative number is read as one that is too large.
+  // The number is read as unsigned, so that a negative value appears as one that is too large.
   const encoding = type.encoding.replace('i', 'u') as Encoding;
   return {
     place: { offset, encoding, ...(constant !== undefined && { constant: Number(constant.json) }) },
     min: Math.max(0, Number(range?.min)),
-    // SBE keeps the largest value for "no value".
+    // SBE reserves the encoding's largest value for "no value".
     max: Math.min(Number(range?.max), 256 ** ENCODING_LENGTH[encoding] - 2, MAX_INT32),
   };
 }
 
-/** @throws SchemaError if the header would carry another value than that of the element. */
+/**
+ * Checks that a value of the element, such as its id, fits into a number of the header.
+ *
+ * @throws SchemaError if the value is too large for that number's encoding.
+ */
 export function requireFit(element: Element, what: string, value: number, { encoding, constant }: HeaderNumber): void {
   if (constant === undefined && value >= 256 ** ENCODING_LENGTH[encoding]) {
     throw element.error(`has the ${what} ${value}, which does not fit its header`, 'Use a larger type in the header.');

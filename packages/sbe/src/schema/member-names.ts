@@ -2,7 +2,7 @@
 /** Names of the properties of one generated class. */
 import type { Element } from './element.ts';
 
-/** What the generated classes have themselves. */
+/** The names of members that the generated classes already have, and that fields therefore can't use. */
 const OWN_MEMBERS = [
   ...Object.getOwnPropertyNames(Object.prototype),
   'actingBlockLength',
@@ -35,9 +35,10 @@ export class MemberNames {
   readonly #fields = new Set<string>();
 
   /**
-   * The property for a field: its name in the schema with a small first letter, and `_` behind it if the name is taken.
+   * Returns the property name for a field. It is the field's name in the schema with a lower-case first letter. If that
+   * name is taken, `_` is appended.
    *
-   * @param suffixes of further properties that the field gets.
+   * @param suffixes the name suffixes of the field's additional properties, whose names must be free too.
    */
   add(element: Element, suffixes: readonly string[] = []): string {
     const { identifier } = element;

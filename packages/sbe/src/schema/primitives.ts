@@ -5,7 +5,7 @@ import type { Encoding } from '../model/model.ts';
 /** A primitive type of SBE. */
 export interface Primitive {
   readonly encoding: Encoding | 'char';
-  /** What stands for no value, unless the schema says otherwise. */
+  /** The value that means "no value", unless the schema declares another. */
   readonly nullValue: string;
 }
 

@@ -9,7 +9,7 @@ import { type Element, type ReadInclude, readElements, type SchemaFile, type War
 import { headerNumber, requireFit } from './headers.ts';
 import { type Int64Type, TYPE_TAGS, Types } from './types.ts';
 
-/** A schema with everything that gets code. */
+/** A parsed schema, with all definitions for which code is generated. */
 export interface ReadSchema {
   readonly schema: Schema;
   readonly definitions: readonly Definition[];
@@ -42,20 +42,23 @@ export function readSchema(
   requireFit(root, 'id', schema.id, schema.header.schemaId);
   requireFit(root, 'version', schema.version, schema.header.version);
   const types = new Types(schema, elements, int64, warn);
-  // Messages have the first choice of names.
+  // Messages are named before types, so that a message keeps its name if the two clash.
   for (const element of messageElements) {
     types.nameOf(element);
   }
   types.declare();
   if (headerElement.children.length > STANDARD_MEMBERS) {
-    // The user writes the further members, and needs a class for that.
+    // The header has additional members. The user must write them, so the header gets a generated class.
     types.resolve(headerElement);
   }
   const messages = readMessages(messageElements, types);
   return { schema, definitions: [...types.definitions, ...messages], messages };
 }
 
-/** The elements with these tags. An included file may repeat the element around them. */
+/**
+ * Collects the elements with these tags. It also looks into nested copies of the enclosing element, because an included
+ * file may repeat that element.
+ */
 function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[] {
   return tags.includes(element.tag)
     ? [element]

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Resolves the types of a schema: what a field of a type is on the wire and in the generated code. */
+/**
+ * Resolves the types of a schema. A resolved type says how a field is encoded, and how the generated code presents it.
+ */
 
 import type { Constant, Definition, Encoding, Field, FieldType, Named, Schema } from '../model/model.ts';
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
@@ -25,7 +27,10 @@ import {
 /** How 64-bit integers are presented. */
 export type Int64Type = 'bigint' | 'number';
 
-/** In the order in which sbe-tool reads them. Of two types with one name, fields get the one that it reads last. */
+/**
+ * The tags that define types, in the order in which sbe-tool reads them. If two types have the same name, fields get
+ * the type that is read last.
+ */
 export const TYPE_TAGS = ['type', 'composite', 'enum', 'set'];
 
 /** All types of a schema. Each is resolved when a field first uses it. */
@@ -104,7 +109,10 @@ export class Types {
     return element;
   }
 
-  /** The element that defines a member of a composite: itself, or the first type that a <ref> can mean. */
+  /**
+   * Returns the element that defines a member of a composite. For a <ref>, that is the first type with the referenced
+   * name. Otherwise it is the member itself.
+   */
   targetOf(member: Element): Element {
     return (
       (member.tag === 'ref' ? this.#elements.find(({ name }) => name === member.require('type')) : undefined) ?? member
@@ -223,7 +231,10 @@ export class Types {
       : { kind: 'array', encoding, count, isBigint: this.#isBigint(encoding) };
   }
 
-  /** The `encodingType` of an enumeration or set, and the element that says more about it. */
+  /**
+   * Returns the primitive type of an enumeration's or set's `encodingType`, and the element with its attributes. That
+   * element is the <type> that `encodingType` names, or else the enumeration or set itself.
+   */
   #encodingOf(element: Element): [Primitive, Element] {
     const name = element.require('encodingType');
     const defined = this.#elements.find((other) => other.tag === 'type' && other.name === name);
@@ -268,7 +279,7 @@ export class Types {
       encoding === 'u64'
         ? { kind: 'bigint', encoding, withNumber: false }
         : { kind: 'number', encoding, withExact: false };
-    // The operator `|` gives a negative number if bit 31 is set.
+    // A u32 set also accepts negative numbers, because the operator `|` gives one if bit 31 is set.
     const range = { min: encoding === 'u32' ? limitsOf('i32').min : '0', max: limitsOf(encoding).max, nullValue: '0' };
     return { type, length, range, flags: named.name, doc: `${element.doc} Flags of ${named.name}.`.trim() };
   }
@@ -294,7 +305,7 @@ export class Types {
 
 // Names of the generated types and files. All files are exported together, so each name must be unique.
 
-/** What generated code uses itself. */
+/** Identifiers that the generated code already uses, so the types of a schema can't have them. */
 const RESERVED =
   `Array AtomicBuffer BLOCK_LENGTH EMPTY_TAIL Generator Infinity LAYOUT NaN NO_BUFFER Number Object RangeError Readonly
   Record SbeFlyweight SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
@@ -307,7 +318,7 @@ const DECLARED = {
   group: (name: string) => [name, `${name}Fields`, `${upperSnake(name)}_EMPTY_TAIL`],
 };
 
-/** Hands out names. Who asks first gets the plain one. */
+/** Assigns unique names. If two definitions want the same name, the first one gets it unchanged. */
 class TypeNames {
   readonly #identifiers: Set<string>;
   readonly #modules: Set<string>;
@@ -317,7 +328,10 @@ class TypeNames {
     this.#modules = new Set(['index', kebab(`${schemaName}Schema`)]);
   }
 
-  /** `wanted` with a capital letter. If that is taken, it gets `prefix` in front, and then `_` behind. */
+  /**
+   * Reserves and returns `wanted` with a capital first letter. If that name is taken, `prefix` is put in front. If it
+   * is still taken, `_` is appended.
+   */
   identifier(kind: keyof typeof DECLARED, wanted: string, prefix = ''): string {
     const isTaken = (name: string): boolean => DECLARED[kind](name).some((one) => this.#identifiers.has(one));
     let name = (isTaken(capitalized(wanted)) ? prefix : '') + capitalized(wanted);
@@ -330,7 +344,7 @@ class TypeNames {
     return name;
   }
 
-  /** As {@link identifier}, with the name of a file. */
+  /** Like {@link identifier}, but also assigns a unique file name. */
   definition(kind: keyof typeof DECLARED, wanted: string, prefix = ''): Named {
     const name = this.identifier(kind, wanted, prefix);
     let module = kebab(name);

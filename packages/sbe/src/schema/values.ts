@@ -14,7 +14,7 @@ import { is64Bit } from '../model/numbers.ts';
 import type { Element, Warn } from './element.ts';
 import type { Primitive } from './primitives.ts';
 
-/** By name in small letters, without punctuation. */
+/** The supported character encodings, by their names in lower case and without punctuation. */
 const TEXT_ENCODINGS = new Map<string, TextEncoding>([
   ['ascii', 'ascii'],
   ['usascii', 'ascii'],
@@ -26,7 +26,7 @@ const TEXT_ENCODINGS = new Map<string, TextEncoding>([
 /** A constant without its name. */
 export type ConstantValue = Pick<Constant, 'value' | 'type' | 'json'>;
 
-/** How the text of a type is encoded. Other character sets than ours are left to the user, as bytes. */
+/** Returns the text encoding of a type. An unsupported character set gives `bytes`, which the user must decode. */
 export function textEncodingOf(element: Element, { encoding }: Primitive, warn: Warn): TextEncoding | 'bytes' {
   const name = element.get('characterEncoding') || (encoding === 'char' ? 'ascii' : '');
   const known = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
@@ -53,7 +53,7 @@ export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'
   return { min: `${min}`, max: `${min + count - 1n}` };
 }
 
-/** A value as decimal text, which may not fit the encoding. A character becomes its code. */
+/** Parses a value into decimal text, without checking that it fits the encoding. A character becomes its code. */
 function parse(element: Element, what: string, text: string, encoding: Encoding | 'char'): string {
   const trimmed = text.trim() || text;
   if (encoding === 'char' && trimmed.length === 1) {
@@ -78,7 +78,10 @@ function fits(value: string, encoding: Encoding | 'char'): boolean {
   return encoding.startsWith('f') || (BigInt(value) >= BigInt(min) && BigInt(value) <= BigInt(max));
 }
 
-/** The `minValue` and `maxValue` of a type, as far as its encoding goes. */
+/**
+ * Returns the `minValue` and `maxValue` of a type. If one is missing or does not fit the encoding, the encoding's own
+ * limit is used.
+ */
 export function statedLimits(element: Element, { encoding }: Primitive): Pick<Range, 'min' | 'max'> {
   const limit = (name: 'min' | 'max'): string => {
     const text = element.get(`${name}Value`);
@@ -95,7 +98,8 @@ export function statedNull(element: Element, { encoding }: Primitive, warn: Warn
     return undefined;
   }
   if (encoding === 'char' && text === '0') {
-    // CME means the byte 0. sbe-tool reads the digit (its issues 917 and 958).
+    // In the schemas of the CME exchange, "0" means the byte 0. sbe-tool reads it as the digit (its issues 917 and
+    // 958).
     warn(
       element.error(
         'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit',
@@ -137,12 +141,12 @@ export function enumValueOf(element: Element, encoding: Encoding | 'char'): Enum
   return { name: element.identifier, value: is64Bit(encoding) ? `${value}n` : value, doc: element.doc };
 }
 
-/** The value that the source text of an enumeration's value stands for. */
+/** Parses the source text of an enumeration value. */
 export function parseEnumValue(source: string): number | bigint | string {
   return source.endsWith('n') ? BigInt(source.slice(0, -1)) : JSON.parse(source);
 }
 
-/** One flag of a set. `bits` is how many there can be. */
+/** Reads one flag of a set. `bits` is the number of bits in the set's encoding. */
 export function flagOf(element: Element, bits: number): FlagSet['bits'][number] {
   const text = element.text.trim();
   if (!/^\+?\d+$/.test(text) || Number(text) >= bits) {

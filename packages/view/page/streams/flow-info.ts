@@ -21,7 +21,7 @@ const STATE_WORDS: Readonly<Record<string, string>> = {
   GAP_OPEN: 'stuck at a gap',
   LOSS: 'losing packets',
 };
-/** In the order of interest. */
+/** The tones of a stream's state, the most interesting first. Streams are ranked in this order. */
 const TONES = ['critical', 'warning', 'good', 'notice', 'idle'];
 
 export function stateOf({ findingByFlow }: Scene, { key, source }: Flow): { tone: string; word: string } {
@@ -32,7 +32,7 @@ export function stateOf({ findingByFlow }: Scene, { key, source }: Flow): { tone
   return source.position.rate > 0 ? { tone: 'good', word: 'flowing' } : { tone: 'idle', word: 'idle' };
 }
 
-/** The subscriber that the findings blame. */
+/** The subscriber that causes lasting back pressure, if there is one. The findings blame the same subscriber. */
 export function culpritOf(flow: Flow): FlowReader | undefined {
   return (flow.publication?.backPressuredMs ?? 0) >= LASTING_MS ? bottleneckOf(flow) : undefined;
 }
@@ -42,7 +42,10 @@ export function titleOf({ source: { streamId, channel } }: Flow): string {
   return alias === undefined ? `Stream ${streamId}` : `Stream ${streamId} · ${alias}`;
 }
 
-/** Not by rate, which would shuffle the rows every second. */
+/**
+ * Returns the streams that match the filter, sorted by state and then by stream id. Sorting by rate would shuffle the
+ * rows every second.
+ */
 export function rankedFlows(scene: Scene, filter: string): Flow[] {
   const words = filter.toLowerCase().split(' ').filter(Boolean);
   const rank = (flow: Flow): number => TONES.indexOf(stateOf(scene, flow).tone);
@@ -73,8 +76,8 @@ export function stagesOf({ publication, images, readers }: Flow) {
 }
 
 /**
- * Whether the stream moves between drivers. They are sampled at different moments, so their positions can't be
- * compared.
+ * Whether data is flowing from one driver to another. Drivers are sampled at different moments, so the positions of
+ * such a stream can't be compared across them.
  */
 export function isSkewed({ driver, source, readers }: Flow): boolean {
   return source.position.rate > 0 && readers.some((reader) => reader.driver !== driver);

@@ -90,7 +90,10 @@ function link(column: Map<string, Program>, identity: Identity, added: Link): vo
   column.set(identity.key, program);
 }
 
-/** A wide fan-out becomes one box. Subscribers in trouble keep their own. */
+/**
+ * If there are too many programs, merges the surplus into one box. Subscribers in trouble are the first to keep their
+ * own boxes.
+ */
 function folded(programs: Program[]): Program[] {
   if (programs.length <= PROGRAMS_MAX) {
     return programs;

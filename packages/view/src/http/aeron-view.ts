@@ -87,7 +87,10 @@ export class AeronView implements AsyncDisposable {
 
 // Everything that the server answers. No route changes anything.
 
-/** A page that uses DNS rebinding sends its own host name. The port is free, because tunnels change it. */
+/**
+ * The accepted values of the `Host` header. This stops DNS rebinding, because such a page sends its own host name. Any
+ * TCP port is accepted, because tunnels change it.
+ */
 const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
 
 const PAGE_FILES = [

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes samples and keeps them as time series. Requests cause samples. Without requests, a slow timer does. */
+/**
+ * Takes samples, and keeps them as time series. Requests trigger the samples. While there are no requests, a slow timer
+ * triggers them.
+ */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { clustersOf, type DriverState } from '@aeron/driver/findings';
 import type { MachineObserver } from '@aeron/driver/observe';
@@ -15,10 +18,10 @@ import {
 } from '../snapshot/snapshot.ts';
 import type { RemoteView } from './remote-view.ts';
 
-/** Pages ask once a second. Several pages share a sample. */
+/** A sample is reused for this long. Each page asks once a second, so several pages share one sample. */
 const FRESH_MS = 800;
 const WATCHED_MS = 5000;
-/** Unwatched, it rests 300 times as long as a sample takes, within these limits. */
+/** While no page is watching, the monitor rests 300 times as long as a sample takes, within these limits. */
 const REST = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
 type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
@@ -46,7 +49,10 @@ export class Monitor {
     return this.#nowMs() - this.#watchedMs < WATCHED_MS;
   }
 
-  /** For other views. They get no remote drivers, so two views can show each other. */
+  /**
+   * Returns this machine's drivers, for other views. Remote drivers are left out, so two views can show each other
+   * without a loop.
+   */
   localDrivers(): readonly DriverState[] {
     this.refresh();
     return this.#local;
@@ -98,7 +104,8 @@ export class Monitor {
 
   #rest(costMs: number): void {
     const { scheduler } = this.#platform;
-    // One slow sample says little: the process may have waited for a core.
+    // Use the cheaper of the last two samples. A single slow sample says little, because the process may have waited
+    // for a core.
     const restMs = Math.min(costMs, this.#lastCostMs) * REST.factor;
     this.#lastCostMs = costMs;
     this.#cancelTimer();
@@ -118,7 +125,7 @@ export class Monitor {
 // The values of the last hour in bounded memory: every sample of the last minutes, and averages of the older ones.
 
 const AVERAGE_OVER_MS = 15_000;
-/** A series takes about 2.5 KiB. */
+/** The most series that are kept. Each takes about 2.5 KiB. */
 const SERIES_MAX = 12_000;
 
 interface Row {
@@ -128,13 +135,21 @@ interface Row {
 }
 
 export class TimeSeries {
-  /** A series keeps its column until it disappears. Values before `sinceMs` belong to an earlier user of the column. */
+  /**
+   * The column of each series. A series keeps its column until it disappears. Values before `sinceMs` belong to an
+   * earlier series in the same column.
+   */
   readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
   readonly #freeColumns: number[] = [];
   readonly #samples: Row[] = [];
   #averages: Row[] = [];
 
-  /** @param values the more important series first. */
+  /**
+   * Adds one sample.
+   *
+   * @param values the value of each series. The more important series must come first, because new series are ignored
+   * at the limit.
+   */
   add(timeMs: number, values: ReadonlyMap<string, number>): void {
     this.#forgetSeries(timeMs, values);
     for (const name of values.keys()) {
@@ -168,7 +183,10 @@ export class TimeSeries {
     return { timesMs: rows.map(({ timeMs }) => timeMs), series };
   }
 
-  /** A series outlives an outage of its machine, unless its room is needed. */
+  /**
+   * Removes the series that have had no value for some minutes, so a series survives a short outage of its machine. If
+   * the limit of series is reached, it removes them at once.
+   */
   #forgetSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
     const isFull = this.#series.size >= SERIES_MAX;
     for (const [name, series] of this.#series) {
@@ -200,12 +218,12 @@ export class TimeSeries {
   }
 }
 
-// What each cluster member was during the last hour.
+// The timeline records the phases of each cluster member during the last hour, such as leader or follower.
 
 const SPANS_MAX = 5000;
 /**
- * Samples are rare while nobody watches. A change between samples this far apart leaves a blank, because its time is
- * unknown.
+ * If a member has changed between two samples that are this far apart, the timeline shows a blank, because the time of
+ * the change is unknown. Samples are that rare only while nobody watches.
  */
 const UNOBSERVED_MS = 10_000;
 

@@ -10,7 +10,7 @@ const ANSWER_LENGTH_MAX = 16 * 1024 * 1024;
 
 export class RemoteView {
   readonly machine: string;
-  /** From the last answer. */
+  /** The drivers from the remote view's last answer. */
   drivers: readonly DriverState[] = [];
   /** Why the last request failed. It never contains the token. */
   problem: string | undefined;
@@ -29,7 +29,7 @@ export class RemoteView {
     this.machine = name ?? this.#url.host;
   }
 
-  /** Never rejects. A no-op while a request is under way. */
+  /** Fetches the drivers again. It never rejects, and does nothing while a request is under way. */
   async refresh(): Promise<void> {
     if (this.#request !== undefined) {
       return;
@@ -41,7 +41,7 @@ export class RemoteView {
     this.#request = request;
     try {
       const drivers = parseDrivers(await this.#download(request.signal));
-      // The prefix and our name for the machine keep it from posing as another one.
+      // We add our own id prefix and machine name, so that the remote view can't pose as another machine.
       this.drivers = drivers.map((driver) => ({ ...driver, id: `${this.#id}.${driver.id}`, machine: this.machine }));
       this.problem = undefined;
     } catch (error) {

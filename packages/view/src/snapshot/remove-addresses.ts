@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes a snapshot fit for a public bug report. A host name can hide in any text that users choose, and no pattern
- * finds them all. So all such text is replaced. Equal texts get equal replacements, which keeps the picture intact.
+ * Anonymises a snapshot for a public bug report. A host name can hide in any text that users choose, and no pattern
+ * finds them all. So all such text is replaced. Equal texts get equal replacements, so the relations in the snapshot
+ * stay visible.
  */
 import type { ClientState, DriverState, StreamState } from '@aeron/driver/findings';
 import type { Snapshot } from './snapshot.ts';
@@ -31,7 +32,8 @@ export function removeAddresses(snapshot: Snapshot): Snapshot {
 
 function cleanSeriesName(series: string, rename: Rename): string {
   const [, start, path = '', measure] = /^((?:topic|consumer) [^/]*)\/(.*) (\w+)$/.exec(series) ?? [];
-  // The name of dead letters has slashes too, and that of a consumer has none.
+  // Split at the last slash, because the name of a topic of dead letters contains slashes, whereas a consumer's name
+  // has none.
   const [, topic = '', consumer] = (series.startsWith('topic') ? /(.*)/ : /(.*)\/(.*)/).exec(path) ?? [];
   const names = [start, rename('name', topic), consumer === undefined ? [] : rename('name', consumer)].flat();
   return start === undefined ? series : `${names.join('/')} ${measure}`;

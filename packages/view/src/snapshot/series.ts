@@ -10,7 +10,10 @@ const PLOTTED_RATES = [
   'SENDER_FLOW_CONTROL_LIMITS',
 ];
 
-/** @returns the series of streams last, because they can be too many. */
+/**
+ * Returns the current value of each series. The series of streams come last, because there can be too many of them to
+ * keep.
+ */
 export function measure(drivers: readonly DriverState[]): Map<string, number> {
   const values = new Map([
     ['all - rate', 0],

@@ -4,7 +4,7 @@ import type { DriverState } from '@aeron/driver/findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 
-/** Room for the rate of any int64. Sums of such numbers stay finite. */
+/** A bounded number. The range is wide enough for the rate of any int64, and narrow enough that sums stay finite. */
 const number = v.pipe(v.number(), v.minValue(-1e24), v.maxValue(1e24));
 const maybeNumber = v.nullable(number);
 /** Within the range of `Date`. */
@@ -63,7 +63,7 @@ const archive = v.object({
   recordings: list(recording),
   replayIds: list(number),
 });
-/** Older views and files lack most of it. */
+/** A consumer of a topic. Most fields are optional, because older views and files lack them. */
 const consumer = v.object({
   topic: text,
   name: text,

@@ -13,7 +13,7 @@ export type Phase = (typeof PHASES)[number];
 
 export interface Span {
   readonly clusterId: number;
-  /** Older files lack it. */
+  /** Identifies the cluster. Older snapshot files lack this field. */
   readonly clusterKey?: string;
   readonly memberId: number | null;
   readonly termId: number;
@@ -24,7 +24,7 @@ export interface Span {
 
 export interface Plots {
   readonly timesMs: readonly number[];
-  /** Each has a value for each time. */
+  /** Each series has one value for each entry of `timesMs`. */
   readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[];
 }
 
