@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry point: what an application meets. Sister packages use `./internal`. */
+/** The public entry point for applications. The other packages of this project use `./internal`. */
 
 export type {
   NameParameter,

@@ -158,7 +158,10 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   return keys.map(({ entry }) => [`added ${describe(entry)}`, entry]);
 }
 
-/** The file is no secret, and drivers of other users must read it. */
+/**
+ * Creates an empty peers file if there is none. All users may read it, because it is not secret, and drivers of other
+ * users need it.
+ */
 function createPeersFile(path: string): void {
   try {
     fs.writeFileSync(path, '', { flag: 'wx', mode: 0o644 });
@@ -245,8 +248,8 @@ function peersFileOf({ peersFile }: Options): string {
 }
 
 /**
- * Changes the file in place. A new file would have another owner, and would not reach a container that mounts the old
- * one. The lock keeps a concurrent call from writing a revoked key back.
+ * Changes the peers file in place. A new file would have another owner, and would not reach a container that mounts the
+ * old file. The file is locked meanwhile, so that a concurrent edit can't write a revoked key back.
  */
 function editFile(path: string, edit: (text: string) => string): void {
   const file = openToEdit(path);
@@ -264,7 +267,8 @@ function editFile(path: string, edit: (text: string) => string): void {
     const before = Buffer.alloc(file.length());
     file.read(0, before, 0, before.length);
     const after = Buffer.from(edit(before.toString()));
-    // Running drivers read the file. Empty lines cover the old end, so that it is valid after each call.
+    // Running drivers may read the file at any time. If the new text is shorter, newlines overwrite the rest of the old
+    // text, so that the file is also valid between the write and the truncation.
     const padded = Buffer.concat([after, Buffer.alloc(Math.max(0, before.length - after.length), '\n')]);
     file.write(0, padded, 0, padded.length);
     file.truncate(after.length);

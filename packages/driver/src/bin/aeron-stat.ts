@@ -38,7 +38,10 @@ void runToolProgram({
   },
 });
 
-/** The live screen needs cursor control and a size. Containers and recorders can report a size of 0. */
+/**
+ * Whether the output can show the live screen, which needs cursor control and a size. Containers and terminal recorders
+ * can report a size of 0.
+ */
 function isScreen({ platform }: ToolCall): boolean {
   const { isTTY, columns, rows } = process.stdout;
   return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';
@@ -55,7 +58,7 @@ function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: rea
   };
 }
 
-/** Loads the terminal library only if there is a terminal. */
+/** Shows the live screen. The terminal library is imported here, so that it is loaded only if there is a terminal. */
 async function live(call: ToolCall, options: StatOptions): Promise<undefined> {
   const { createLogUpdate } = await import('log-update');
   const quitting = new AbortController();
@@ -122,7 +125,7 @@ class NodeStatTerminal implements StatTerminal {
     }
   }
 
-  /** The last line stays empty for the cursor. */
+  /** The number of usable rows. The terminal's last line stays empty for the cursor. */
   get rows(): number {
     return (this.#output.rows || DEFAULT_ROWS) - 1;
   }

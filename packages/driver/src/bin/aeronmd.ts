@@ -31,8 +31,8 @@ void runProgram({
       endInOrder = () => end(undefined);
     });
     signal.addEventListener('abort', () => endInOrder());
-    // As in Java Aeron, the umask decides which other users can be clients. With keys, the messages are meant to be
-    // secret.
+    // Without security keys, the umask decides which other users can be clients, as in Java Aeron. With security keys,
+    // the messages are meant to be secret, so the files stay private by default.
     const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({
       ...sources,

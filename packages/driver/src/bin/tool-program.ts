@@ -43,7 +43,10 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly examples?: readonly string[];
   /** False for a tool that reads a given file. It has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
-  /** For the way in which the tool was called: its name, and the options that it would ignore. They are refused. */
+  /**
+   * Returns the options that the tool would ignore with these settings, so that they can be refused. The first element
+   * describes how the tool was called, such as `with --file`, and the other elements are the flags.
+   */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
   run(call: ToolCall, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }

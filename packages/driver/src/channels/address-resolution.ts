@@ -17,7 +17,7 @@ export interface AddressRequest {
 /** @source aeron-driver/SocketAddressParser */
 export class AddressResolution {
   readonly request: AddressRequest;
-  /** The text after the resolver has replaced it. */
+  /** The host and port to resolve, after the resolver's `lookup` has had the chance to replace the text. */
   readonly target: HostAndPort;
   readonly #resolution: NameResolution;
 
@@ -42,7 +42,7 @@ export class AddressResolution {
   }
 }
 
-// Parses `host:port`, `ip:port` and `[ip6%scope]:port`. Does not resolve names. Pure.
+// Parses `host:port`, `ip:port` and `[ip6%scope]:port`. It does not resolve names, and has no side effects.
 
 export interface HostAndPort {
   /** A name, or a numeric address without brackets and scope. */

@@ -27,19 +27,20 @@ export function throwInvalidChannel(message: string): never {
   throw new AeronError('INVALID_URI', message);
 }
 
-// Converts an error into the error code and the message that a client gets. Pure.
+// Converts an error into the error code and the message that a client gets. This has no side effects.
 
 export interface ErrorAnswer {
   readonly errorCode: number;
   readonly message: string;
 }
 
-/** Chains of causes can be circular. */
+/** The maximum number of nested causes to examine. A limit is needed, because a chain can be circular. */
 const CAUSE_DEPTH_LIMIT = 16;
 const NO_SPACE = 'ENOSPC';
 
 /**
- * Unexpected errors get the code GENERIC_ERROR. Their message starts with the class of the error.
+ * Returns the error code and the message for a client. An unexpected error gets the code GENERIC_ERROR, and its message
+ * starts with the class of the error.
  *
  * @source aeron-driver/ClientCommandAdapter
  */
@@ -61,8 +62,8 @@ export function errorAnswer(error: unknown): ErrorAnswer {
 }
 
 /**
- * Adds the words with which the C driver begins these messages, because programs search for them. The other codes have
- * their name in the message already.
+ * Returns the error text for a client. INVALID_CHANNEL and GENERIC_ERROR get the same prefix as in the C driver,
+ * because programs search for those words. The messages of the other codes already contain the name of their code.
  */
 export function clientErrorText({ errorCode, message }: ErrorAnswer): string {
   switch (errorCode) {

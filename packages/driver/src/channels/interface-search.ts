@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the network interface of the `interface` parameter. Formats: `address[:port][/prefix]` and `{name}[:port]`.
- * Pure.
+ * Finds the network interface that the `interface` parameter names. The formats are `address[:port][/prefix]` and
+ * `{name}[:port]`. These functions have no side effects.
  *
  * @source aeron-driver/InterfaceSearchAddress, aeron-driver/NamedInterface
  */
@@ -18,12 +18,12 @@ export type InterfaceText =
       /** A host name or numeric address, without brackets. */
       readonly host: string;
       readonly port: number;
-      /** Bits; undefined: the whole address. */
+      /** The length of the subnet prefix in bits. Undefined means that the whole address must match. */
       readonly prefixLength: number | undefined;
     }
   | { readonly kind: 'named'; readonly name: string; readonly port: number };
 
-/** For channels without the parameter. */
+/** The default for channels without an `interface` parameter. */
 export const ANY_INTERFACE: InterfaceText = { kind: 'search', host: '0.0.0.0', port: 0, prefixLength: 0 };
 
 const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
@@ -46,24 +46,25 @@ export function parseInterfaceText(text: string): InterfaceText {
 }
 
 export interface FoundInterface {
-  /** Undefined for the wildcard address. */
+  /** The name of the interface. Undefined for the wildcard address. */
   readonly name: string | undefined;
   readonly address: SocketAddress;
-  /** For canonical forms. */
+  /** The address as it is written in the canonical form of a channel. */
   readonly hostText: string;
 }
 
 export interface InterfaceSearch {
   readonly address: SocketAddress;
-  /** Bits. */
+  /** The length of the subnet prefix in bits. */
   readonly prefixLength: number;
 }
 
 /**
- * Finds an interface with an address in the subnet. It must support multicast or be a loopback interface. Loopback
- * interfaces come last, longer prefixes first. The wildcard address needs no search, except for multicast channels.
+ * Finds an interface with an address in the subnet. The interface must support multicast or be a loopback interface.
+ * Loopback interfaces come last, and longer prefixes come first. The wildcard address needs no search, except for
+ * multicast channels.
  *
- * @param interfaces slow, so it is only called for a search.
+ * @param interfaces lists the interfaces. That is slow, so it is called only if a search is needed.
  * @throws AeronError INVALID_URI if no interface matches.
  */
 export function searchInterface(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Properties of numeric addresses. Pure. */
+/** Pure functions that classify and compare numeric IP addresses. */
 import { formatFullIpv6, IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
 import type { SocketAddress } from '@aeron/core/internal';
 
@@ -40,7 +40,7 @@ export function isLoopbackAddress(address: string): boolean {
   return isInNetworks(address, LOOPBACK_NETWORKS);
 }
 
-/** Whether it is in a network that the internet does not route. Loopback is not among those. */
+/** Whether the address is in a private network, which the internet does not route. Loopback addresses do not count. */
 export function isPrivateAddress(address: string): boolean {
   return isInNetworks(address, PRIVATE_NETWORKS);
 }
@@ -68,7 +68,7 @@ export function wildcardAddress(family: SocketAddress['family']): string {
   return family === 'IPv4' ? '0.0.0.0' : '::';
 }
 
-/** Ignores the notation and the scope. */
+/** Whether two addresses are equal, ignoring their notation and their scope. */
 export function isSameAddress(a: string, b: string): boolean {
   const bytesA = parseIpAddress(a);
   const bytesB = parseIpAddress(b);
@@ -96,8 +96,8 @@ export function isPrefixEqual(a: Uint8Array, b: Uint8Array, prefixLength: number
 }
 
 /**
- * Aeron's format for canonical forms. IPv6 addresses have all eight groups, as in `0:0:0:0:0:0:0:1`,
- * followed by the interface name if the address is that of an interface.
+ * Formats an address as Aeron does in the canonical form of a channel. An IPv6 address has all eight groups, as in
+ * `0:0:0:0:0:0:0:1`. If it belongs to an interface, the interface's name follows.
  */
 export function hostAddressText(address: string, interfaceName: string | undefined): string {
   const bytes = parseIpAddress(address);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not wait. Each of
- * them ends.
+ * Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not block. Every
+ * resolution ends eventually.
  */
 
 /** The URI parameter that contains the name. */
 export type NameParameter = 'endpoint' | 'control';
 
-/** The address can contain a scope, as in `fe80::1%eth0`. */
+/** The address of a resolved name. It can contain a scope, as in `fe80::1%eth0`. */
 export interface ResolvedAddress {
   readonly family: 'IPv4' | 'IPv6';
   readonly address: string;
@@ -15,13 +15,16 @@ export interface ResolvedAddress {
 
 /** The result of a lookup, which can still be pending. */
 export interface NameResolution {
-  /** @returns undefined if the name has no address. The result does not change any more after `pending`. */
+  /**
+   * @returns `pending`, the address, or undefined if the name has no address. Once the result is no longer `pending`,
+   * it does not change.
+   */
   poll(): 'pending' | ResolvedAddress | undefined;
 }
 
 /** Resolves names of hosts and drivers. @source aeron-driver/NameResolver */
 export interface NameResolver {
-  /** For error messages. */
+  /** The name of the resolver, for error messages. */
   readonly name: string;
   /**
    * Replaces `name` before it is split into host and port. Returns another `host:port`, or `name` itself.
@@ -38,8 +41,8 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
 }
 
 /**
- * The words "Unable to resolve host" and "unresolved" are those of the C and the Java driver, because users search for
- * them.
+ * Returns the error text for a name without an address. It uses the words "Unable to resolve host" and "unresolved"
+ * from the C and the Java driver, because users search for them.
  */
 export function unresolvedProblem(
   parameter: NameParameter | 'interface',

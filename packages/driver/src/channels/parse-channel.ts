@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Parses the channel of a client command. Pure. */
+/** Parses the channel of a client command, without side effects. */
 import { ChannelUri } from '@aeron/codecs/internal';
 import { refuseChannel } from './control-protocol-error.ts';
 

@@ -1,21 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Faults of the network that the operating system does not report. Sender and receiver name them in the same words. See
- * ADR 251.
+ * Warnings about network faults that the operating system does not report. The sender and the receiver share these
+ * texts. See ADR 251.
  */
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
 import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
 
 // A path that drops long datagrams without notice, which is called an MTU black hole.
 
-/** With its headers and encryption it stays within the 576 bytes that every IP path carries. */
+/** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
 export const SHORT_DATAGRAM_LENGTH = 512;
-/** With headers and encryption, these fit Ethernet, and the 1280 bytes that IPv6 demands of every tunnel. */
+/**
+ * The MTU values that the warning suggests. With headers and encryption, the first fits Ethernet, and the second fits
+ * the 1280 bytes that IPv6 demands of every tunnel.
+ */
 const USUAL_MTU_LENGTHS = [1408, 1184];
-/** A warning is repeated while it is true, so that tools can tell a present fault from a past one. */
+/**
+ * The interval at which a warning is repeated while its fault lasts, so that tools can tell a current fault from a past
+ * fault.
+ */
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
-/** @param lostLength of the datagram that does not arrive, or an upper bound. */
+/**
+ * Creates the warning about a path that drops long datagrams.
+ *
+ * @param lostLength the length of the datagram that does not arrive, or an upper bound.
+ */
 export function longDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
   const text =
@@ -25,8 +35,8 @@ export function longDatagramsWarning(stream: DroppedStream, lostLength: number, 
   return new AeronError('AERON', text, { category: 'WARN' });
 }
 
-// When an interface is deleted and made anew, as by a VPN or a container runtime, its multicast sockets stay open and
-// mute.
+// When an interface is deleted and created again, for example by a VPN or a container runtime, its multicast sockets
+// stay open but carry no more traffic.
 
 /** Keeps the sockets of one multicast channel on their interface. */
 export class MulticastMembership {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Explains why a socket can't be opened. The first words are those of the operating system, because users and tools
- * search for them. Pure.
+ * Explains why a socket can't be opened. Each explanation starts with the operating system's own words, because users
+ * and tools search for them. This module has no side effects.
  */
 
 const ADVICE: Readonly<Record<string, string>> = {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts a UDP channel URI into a UdpChannel by resolving its names. Never blocks; must be polled. Native-resource
- * agent.
+ * Converts a UDP channel URI into a UdpChannel by resolving its names. It never blocks, and must be polled. It runs in
+ * the native-resource agent.
  */
 import {
   type ChannelUri,
@@ -36,11 +36,14 @@ export interface UdpChannelDependencies {
   /** Resolves `interface`, which is always a host name or address of this machine. */
   readonly hostResolver: NameResolver;
   readonly interfaces: () => readonly NetworkInterface[];
-  /** For multicast channels without `ttl`. 0: default of the operating system. */
+  /** The TTL for multicast channels without a `ttl` parameter. 0 means the default of the operating system. */
   readonly multicastTtl: number;
   /** Whether the driver has transport security. */
   readonly hasKeys?: boolean;
-  /** Distinguishes channels that are equal but must not share an endpoint. */
+  /**
+   * Returns a new number for a canonical form. The number distinguishes channels that are equal but must not share an
+   * endpoint.
+   */
   readonly nextUniqueNumber: () => number;
 }
 
@@ -55,7 +58,7 @@ export class UdpChannelResolution {
   #channel: UdpChannel | undefined;
 
   /**
-   * @param isDestination of a multi-destination subscription.
+   * @param isDestination whether the URI is a destination of a multi-destination subscription.
    * @throws AeronError INVALID_URI for invalid parameters.
    */
   constructor(uri: string, isDestination: boolean, dependencies: UdpChannelDependencies) {
@@ -168,7 +171,7 @@ export class UdpChannelResolution {
     const suffix = this.#uniqueSuffix(hasExplicitControl ? local : undefined);
     const { path } = this.#parameters;
     return this.#build({
-      // Receivers behind two NATs can have the same address.
+      // The path id is part of the canonical form, because receivers behind different NATs can have the same address.
       canonicalForm: canonicalForm(localText, endpointText) + suffix + (path === undefined ? '' : `@${path.id}`),
       isMulticast: false,
       hasExplicitControl,
@@ -183,8 +186,8 @@ export class UdpChannelResolution {
   }
 
   /**
-   * The local address must have the family of the endpoint, because a socket has one family. The canonical form
-   * contains the address that was found.
+   * Returns the interface's address in the endpoint's address family, because a socket has only one family. The
+   * canonical form still contains the address that the interface search has found.
    */
   #localAddress(family: SocketAddress['family'], { name, address }: FoundInterface): SocketAddress {
     if (address.family === family) {
@@ -197,7 +200,7 @@ export class UdpChannelResolution {
     return other === undefined ? address : { family, address: other, port: address.port };
   }
 
-  /** As in Java Aeron, a resolved name stays in the text. */
+  /** Formats the endpoint as `host:port`. As in Java Aeron, a host name is kept, and not replaced by its address. */
   #hostAndPortText({ address, port }: SocketAddress): string {
     const host = this.#endpoint?.target.host ?? '';
     const isName = host !== '' && !host.includes(':') && !/^[\d.]+$/.test(host);
@@ -205,7 +208,8 @@ export class UdpChannelResolution {
   }
 
   /**
-   * Two channels with port 0 get different ports, so they must not share an endpoint, except if they have the same tag.
+   * Returns the suffix that makes a canonical form unique, or an empty text if none is needed. Two channels with port 0
+   * get different ports, so they must not share an endpoint, unless they have the same tag.
    */
   #uniqueSuffix(control: SocketAddress | undefined): string {
     const endpointPort = this.#endpoint?.target.port;
@@ -230,7 +234,8 @@ function anyAddress(family: SocketAddress['family']): SocketAddress {
   return { family, address: wildcardAddress(family), port: 0 };
 }
 
-// Multicast addresses for data have an odd last byte. The next address is used for control frames. Pure.
+// A multicast address for data has an odd last byte, and the next address is used for control frames. This code has no
+// side effects.
 
 /**
  * Returns the address to which receivers send control frames.
@@ -253,7 +258,10 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
 
 // The parameters of a UDP channel that concern its sockets. Pure; resolves no names.
 
-/** The reserved value field of the frame header, which is before the payload. */
+/**
+ * The timestamp offset that selects the reserved value field of the frame header. It is negative, because that field
+ * lies before the payload.
+ */
 const RESERVED_VALUE_TIMESTAMP_OFFSET = -8;
 
 /** The parts of a channel that need no name resolution. */
@@ -298,7 +306,9 @@ function udpChannelParameters(text: string) {
 
 function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
   const owner = parseIdentity(uriParameter(uri, 'owner'));
-  // A response channel sends only to where a request came from. Replicas share its port with the members.
+  // The owner's key name restricts the channel's sockets to that one peer. A replica's response channel is not
+  // restricted, because replicas share its port with the members. That is safe, because a response channel sends only
+  // to where a request came from.
   const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
   return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
 }
@@ -320,7 +330,10 @@ function pathParameters(uri: ChannelUri): Pick<UdpChannel, 'path' | 'acceptsPath
   return { path: { id, keyName: owner && keyNameOf(owner) } };
 }
 
-/** Refuses `ats`, as the C driver does. Ignoring it, as the Java driver does, would send plain text unnoticed. */
+/**
+ * Refuses the parameter `ats` (Aeron Transport Security), as the C driver does. The Java driver ignores it, but then
+ * data would be sent unencrypted without anybody noticing.
+ */
 function refuseTransportSecurity(uri: ChannelUri): void {
   const text = uri.get('ats') ?? 'false';
   if (text !== 'false') {
@@ -332,8 +345,8 @@ function refuseTransportSecurity(uri: ChannelUri): void {
 }
 
 /**
- * Names that are not in the table: misspelled, or from a newer version. Drivers ignore them, so they only appear in
- * error messages.
+ * Returns the parameter names that are not in `URI_PARAMETERS`, because they are misspelled or come from a newer
+ * version. Drivers ignore such parameters, so the names are used only in error messages.
  */
 function unknownParameters(uri: ChannelUri): string[] {
   const known = new Set<string>(Object.values(URI_PARAMETERS).map(({ name }) => name));

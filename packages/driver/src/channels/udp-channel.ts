@@ -7,7 +7,10 @@ import type { SocketAddress } from '@aeron/core/internal';
  */
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
-/** How often a subscription renews its paths. A NAT forgets a silent one after 30 s or more, or when it restarts. */
+/**
+ * How often a subscription renews its paths. A NAT forgets a path after 30 s or more without traffic, or when the NAT
+ * restarts.
+ */
 export const PATH_PROBE_INTERVAL_NS = 1_000_000_000;
 
 /** How the endpoint gets its destinations. @source aeron-driver/ControlMode */
@@ -29,14 +32,14 @@ export interface UdpChannel {
   /** The `endpoint` and `control` parameters, which can be resolved again. */
   readonly endpointText: string | undefined;
   readonly controlText: string | undefined;
-  /** Undefined: not in the URI. */
+  /** The `security` parameter, or undefined if the URI has none. */
   readonly security?: ChannelSecurity | undefined;
-  /** Name of the key of the client that has asked for the publication. */
+  /** The name of the security key of the peer that has asked for the publication. Only that peer can receive it. */
   readonly ownerKeyName?: string | undefined;
   /** The parameter `path-id`, and the name of the only key that may open that path. */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
   readonly acceptsPaths?: boolean;
-  /** The first of `tags`. */
+  /** The tag of the channel, which is the first value of the parameter `tags`. */
   readonly tag: bigint | undefined;
   /** Publications send to this address. Subscriptions bind to it. */
   readonly remoteData: SocketAddress;
@@ -46,16 +49,19 @@ export interface UdpChannel {
   readonly localControl: SocketAddress;
   readonly interfaceAddress: string | undefined;
   readonly interfaceName: string | undefined;
-  /** 0: default of the operating system. Also for channels without multicast. */
+  /** The multicast TTL. 0 means the default of the operating system. Channels without multicast also have 0. */
   readonly multicastTtl: number;
-  /** Bytes; 0: not in the URI. */
+  /** These three lengths are in bytes. Each is 0 if the URI does not set it. */
   readonly socketReceiveBufferLength: number;
   readonly socketSendBufferLength: number;
   readonly receiverWindowLength: number;
   readonly groupTag: bigint | undefined;
-  /** Undefined: not in the URI. */
+  /** The delay before a NAK, or undefined if the URI does not set it. */
   readonly nakDelayNs: number | undefined;
-  /** Byte offset in the payload; -8: the reserved value field; undefined: no timestamps. */
+  /**
+   * Where a timestamp is written, as a byte offset in the payload. -8 selects the reserved value field, and undefined
+   * means no timestamps.
+   */
   readonly sendTimestampOffset: number | undefined;
   readonly receiveTimestampOffset: number | undefined;
 }
@@ -64,7 +70,10 @@ export function canonicalForm(localText: string, remoteText: string): string {
   return `UDP-${localText}-${remoteText}`;
 }
 
-/** The number by which the probe of a path tells the address to which it was sent. */
+/**
+ * Hashes a socket address to a route id. The probe of a path carries this id, to tell the sender to which address the
+ * probe was sent.
+ */
 export function routeIdOf({ address, port }: SocketAddress): number {
   let hash = 0;
   for (let i = 0; i < address.length; i++) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses ports for channels with port 0 from a range in the settings, for firewalls. Sender and receiver have one
- * each. It does not know the ports of other processes.
+ * Chooses the ports for channels with port 0 from a configured range, so that a firewall can allow them. The sender and
+ * the receiver each have their own manager. A manager does not know which ports other processes use.
  */
 import { AeronError, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from './udp-channel.ts';
@@ -27,7 +27,7 @@ export class WildcardPortManager {
   readonly #used = new Map<number, number>();
   #nextPort: number;
 
-  /** @param isSender the sender uses the range only for channels with `control`. */
+  /** @param isSender whether this is the sender's manager, which uses the range only for channels with `control`. */
   constructor(range: PortRange | undefined, isSender: boolean) {
     this.#range = range;
     this.#isSender = isSender;
@@ -64,8 +64,8 @@ export class WildcardPortManager {
   }
 
   /**
-   * Returns the next unused port after the last one. So ports that were just released, or that another process uses,
-   * come last.
+   * Returns the next unused port after the port that was picked last. Ports that were just released, or that another
+   * process uses, are therefore tried again last.
    */
   #pick({ low, high }: PortRange): number {
     const count = high - low + 1;

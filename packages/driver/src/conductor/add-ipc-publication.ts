@@ -39,7 +39,8 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  // Only local subscribers can make this log grow, so its reservation does not limit the publisher.
+  // Only local subscribers can make an IPC log grow, and no remote peer can. So the log's memory reservation does not
+  // limit the publisher.
   const reservation = reservationFor(params, dependencies);
   let publication: IpcPublication | undefined;
   try {
@@ -57,7 +58,7 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   linkSubscriptions(publication, dependencies);
 }
 
-/** Owns the log from now on. */
+/** Creates the publication, which takes ownership of the log. If the creation fails, the log is freed. */
 function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
@@ -69,7 +70,8 @@ function newPublication(
   const stream = { registrationId, sessionId, streamId, channel };
   return allOrNothing((keep) => {
     keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
-    clients.getOrAdd(clientId); // first, because it may fail, and nobody would remove a publication without a client
+    // The client is added first, because that may fail, and nobody would remove a publication that has no client.
+    clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
     putIdentity(log.metadata, `local:${clientId}`);
     const newCounter = (row: DriverCounterRow) => keep(newStreamCounter(counters, row, clientId, stream));
@@ -84,8 +86,8 @@ function newPublication(
 }
 
 /**
- * A request publication created this response publication. Its response subscription gets the images of this session
- * only.
+ * If this is a response publication, binds the requester's response subscription to its session. The subscription is
+ * found through the request publication, and then gets only the images of this session.
  */
 function bindResponseSubscription(
   { params: { responseCorrelationId }, sessionId }: IpcPublication,

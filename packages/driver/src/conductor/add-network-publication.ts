@@ -108,7 +108,11 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   }
 }
 
-/** @throws ControlProtocolError while too many publications of the peer that has named the hosts wait for names. */
+/**
+ * Resolves the host names of a channel. If a peer has asked for the publication, the lookup counts against its quota.
+ *
+ * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
+ */
 function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER.exec(channel)?.[1];
   const onEnd = owner !== undefined && hasHostName(channel) ? budgets.beginLookup(owner) : undefined;
@@ -119,7 +123,11 @@ function* resolveChannel(channel: string, { natives, budgets }: ConductorDepende
   }
 }
 
-/** @throws AeronError if the channel contradicts its existing endpoint. */
+/**
+ * Finds an existing publication that the client can share.
+ *
+ * @throws AeronError if the channel contradicts its existing endpoint.
+ */
 function findShared(
   { streamId, isExclusive }: AddPublicationRequest,
   channel: UdpChannel,
@@ -152,7 +160,7 @@ function checkMtu(
   checkMtuFitsSendBuffer(mtuLength, lengths, dependencies.resources.socketBufferLimits, channels);
 }
 
-/** If the publication sends responses: the image that contains the requests. */
+/** For a publication that sends responses, finds the image that contains the requests. */
 function findResponseImage(params: PublicationParams, { images }: ConductorDependencies): PublicationImage | undefined {
   return responseImage(params, (correlationId) => images.byId(correlationId));
 }
@@ -173,8 +181,8 @@ function answer(
   }
 }
 
-// Creates a network publication after its log and its endpoint: allocates the counters and the slot of shared state,
-// and passes it to the sender. Conductor only.
+// The following code creates a network publication once its log and its endpoint exist. It allocates the counters and
+// the slot of shared state, and passes the publication to the sender. Conductor only.
 
 export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
   readonly clientId: number;
@@ -184,7 +192,7 @@ export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counter
   readonly endpoint: SendEndpointRecord;
 }
 
-/** Owner of counters without client. */
+/** The owner id of counters that belong to no client. */
 const NO_CLIENT = -1;
 
 /** @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use. */
@@ -194,7 +202,7 @@ function createNetworkPublication(
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
   return allOrNothing((keep) => {
-    // First, because it may fail, and nobody would remove a publication without a client.
+    // Add the client first. This may fail, and a publication without a client would never be removed.
     clients.getOrAdd(spec.clientId);
     const counters = allocateCounters(spec, dependencies, keep);
     const { termId, termOffset, initialTermId } = spec.start;
@@ -213,7 +221,7 @@ function createNetworkPublication(
   });
 }
 
-/** In Java Aeron's order, because users see the counter ids. */
+/** Allocates the publication's counters. The order is the same as in Java Aeron, because users see the counter ids. */
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorDependencies,

@@ -19,9 +19,9 @@ import type { AddPublicationRequest } from './steps.ts';
 import type { StreamList } from './stream-dependencies.ts';
 
 /**
- * Parameters of the URI, checked against the existing publications.
+ * Reads the parameters of the URI, and checks them against the existing publications.
  *
- * @param medium the publications of the medium of the URI.
+ * @param medium the existing publications that use the same medium (IPC or UDP) as the URI.
  */
 export function readPublicationParams(
   uri: ChannelUri,
@@ -65,7 +65,7 @@ export interface Session {
 }
 
 /**
- * Chooses the session id and the start position of a new publication if its URI does not.
+ * Chooses the session id and the start position of a new publication, unless its URI specifies them.
  *
  * @throws AeronError INVALID_URI if the session id is in use.
  */
@@ -103,7 +103,7 @@ export function linkPublication(
 }
 
 /**
- * Books the log of a publication that a peer has asked for. The caller must close the reservation.
+ * Reserves memory for the log, if a peer has asked for the publication. The caller must close the reservation.
  *
  * @throws AeronError LIMIT_REACHED.
  */

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of the driver. The client writes the time to its heartbeat counter. If the counter is too old, or the
- * client's thread has ended, the client is gone, and its resources are released in the same timer tick. The heartbeat
- * is a wall-clock time, which may jump. So the silence of a client is measured by the monotonic clock. A client in the
- * driver's own process may be silent for any time. Conductor only.
+ * The driver's record of one client. The client writes the time to its heartbeat counter. If that time is too old, or
+ * the client's thread has ended, the client counts as gone, and its resources are released in the same timer tick.
+ *
+ * The heartbeat is a wall-clock time, which may jump, so the driver measures the client's silence with the monotonic
+ * clock. A client in the driver's own process never times out. Conductor only.
  */
 import { hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
 import {
@@ -20,7 +21,7 @@ import type { BaseDependencies } from './base-dependencies.ts';
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
   readonly clientId: number;
-  /** Whether it signals its commands, messages and progress. Java and C clients do not. */
+  /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
   readonly isSignalling: boolean;
   /** Makes the conductor poll for a client that does not signal. */
   readonly #polling: Watch | undefined;
@@ -28,7 +29,7 @@ export class AeronClient implements ManagedResource {
   /** Epoch ms, written by the client. */
   readonly #heartbeat: AtomicCounter;
   readonly #dependencies: BaseDependencies;
-  /** The heartbeat when it was last looked at. */
+  /** The value of the heartbeat at the last check. */
   #heartbeatMs: number;
   #lookedAtNs: number;
   /** When the client has last shown that it is alive. */
@@ -62,13 +63,13 @@ export class AeronClient implements ManagedResource {
     this.#heartbeat.set(nowMs);
   }
 
-  /** The next timer tick removes the client. That does not count as a timeout. */
+  /** Marks the client as closed. The next timer tick removes it, without counting a timeout. */
   onClosedByCommand(): void {
     this.#isClosedByCommand = true;
     this.#heartbeat.set(0);
   }
 
-  /** Looks for the client's thread. @returns whether it has ended since the last call. */
+  /** Checks whether the client's thread still runs. @returns whether the thread has ended since the last call. */
   checkThread(): boolean {
     const { counters, resources } = this.#dependencies;
     if (this.#hasThreadEnded || !hasClientThreadEnded(counters, this.#heartbeat.id, resources.platform.host)) {
@@ -103,7 +104,10 @@ export class AeronClient implements ManagedResource {
     this.#heartbeat.close();
   }
 
-  /** The age of a new heartbeat tells when it was written, though never before the last look. */
+  /**
+   * If the heartbeat has changed, derives from its age when the client was last alive. The result is never earlier than
+   * the previous check, because the heartbeat was written after that check.
+   */
   #checkHeartbeat(nowNs: number, nowMs: number): void {
     const heartbeatMs = this.#heartbeat.get();
     if (heartbeatMs !== this.#heartbeatMs) {
@@ -125,7 +129,7 @@ export class Clients extends ManagedResources<AeronClient> {
     this.#dependencies = dependencies;
   }
 
-  /** Looks for the threads of all clients. @returns whether one has ended since the last call. */
+  /** Checks the threads of all clients. @returns whether any thread has ended since the last call. */
   checkThreads(): boolean {
     let hasEnded = false;
     for (let i = 0; i < this.items.length; i++) {

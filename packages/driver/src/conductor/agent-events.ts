@@ -16,7 +16,7 @@ import { createImage } from './create-image.ts';
 import { bindResponseSession } from './receiver-interest.ts';
 import { resultOf, type Steps } from './steps.ts';
 
-/** Events from each agent in one duty cycle. */
+/** The most events that the conductor takes from each agent in one duty cycle. */
 const EVENT_LIMIT = 1;
 
 type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { readonly kind: K }>;
@@ -24,7 +24,7 @@ type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { rea
 export class AgentEvents {
   readonly #inboxes: readonly AgentInbox<ConductorCommand>[];
   readonly #dependencies: ConductorDependencies;
-  /** In progress. Bounded by the requests of the agents that are not answered yet. */
+  /** The tasks in progress. Their number is bounded by the number of unanswered requests from the agents. */
   readonly #tasks: Steps[] = [];
 
   constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
@@ -165,9 +165,11 @@ export class AgentEvents {
   }
 
   /**
-   * The first SETUP binds the response subscription to its session. Another one means that the image does not exist
-   * yet. One with another session comes from a restarted responder. It counts once the previous responder is gone, so
-   * that nobody can take its place.
+   * Handles a SETUP frame for a response subscription. The first SETUP binds the subscription to its session. A
+   * repeated SETUP for that session means that the image does not exist yet.
+   *
+   * A SETUP for a different session comes from a restarted responder. It is accepted only once the previous responder
+   * is gone, so that nobody can displace a live responder.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;
@@ -218,7 +220,10 @@ export class AgentEvents {
   }
 }
 
-/** A name without an address is no error here: a cluster also announces names that only its own network knows. */
+/**
+ * Resolves the host name of a path, and passes the result to the receiver. A name that can't be resolved is not an
+ * error here, because a cluster also announces names that are known only inside its own network.
+ */
 function* resolvePath(
   { target, isRepeated }: Event<'resolve-path'>,
   { natives, receiver }: ConductorDependencies,
@@ -227,13 +232,14 @@ function* resolvePath(
   receiver.send({ kind: 'path-resolved', target, address });
 }
 
-// Sender and receiver ask for this if they have not heard from an address for a while. Conductor only.
+// A request to resolve a host name again. The sender and the receiver make it when they have not heard from an address
+// for a while. Conductor only.
 //
 // @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
 
 export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're-resolve' }>;
 
-/** Resolves the name again, and notifies the agent if its address has changed. */
+/** Resolves the name again, and notifies the requesting agent if the address has changed. */
 function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
   const { side, endpoint: text, address: before, endpointId, destinationId } = request;
   const parameter = side === 'send' ? 'endpoint' : 'control';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The dependencies of the conductor that know no client, stream or endpoint: the driver's resources, the other agents,
- * and the timer. The records take these, so they do not depend on the lists that hold them. Conductor only.
+ * The conductor's basic dependencies: the driver's resources, the other agents, and the timer. They do not refer to any
+ * client, stream or endpoint. The records of clients, streams and endpoints take this object, so that a record does not
+ * depend on the list that holds it. Conductor only.
  */
 
 import type { SystemCounterName } from '@aeron/codecs/internal';
@@ -67,12 +68,12 @@ export class BaseDependencies {
   silentClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;
-  /** Whether `tickWithin` has moved that tick forward. */
+  /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
   isTickEarly = false;
-  /** The last tick at which a client in this process was past its liveness timeout. */
+  /** The time of the last tick that found a client in this process silent for longer than its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
-  /** @param work of `job`. */
+  /** @param work what the conductor's `job` runs. */
   constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
     const { config, stateMemory, onError } = resources;
     this.resources = resources;
@@ -111,8 +112,8 @@ export class BaseDependencies {
   }
 
   /**
-   * Whether another agent has no room for commands. Then the conductor takes no client command, since it might need
-   * that agent.
+   * Whether the command queue of another agent is full. The conductor then takes no client command, because that
+   * command might need the agent.
    */
   get isApplyingBackPressure(): boolean {
     return (
@@ -121,8 +122,8 @@ export class BaseDependencies {
   }
 
   /**
-   * A paused client may be in the middle of a message, and will finish it. Until it has had time for that, nothing may
-   * be unblocked.
+   * Whether a client in this process was paused recently. Such a client may be in the middle of writing a message, and
+   * will finish it when it resumes. Nothing may be unblocked until the client has had time to do so.
    */
   isClientPaused(nowNs: number): boolean {
     return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
@@ -134,7 +135,7 @@ export class BaseDependencies {
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
   }
 
-  /** Passes an error to the error handler, unless it ends the agent. */
+  /** Passes an error to the error handler. Rethrows a TERMINATED error, which ends the agent. */
   report(error: unknown): void {
     if (isAeronError(error, 'TERMINATED')) {
       throw error;

@@ -20,7 +20,7 @@ export class PublicationLink implements ManagedResource {
     publication.incRef(client.isSignalling);
   }
 
-  /** Its client is checked before it in the same tick. */
+  /** The link ends with its client. Clients are checked before links, so both end in the same timer tick. */
   get hasReachedEndOfLife(): boolean {
     return this.client.hasTimedOut;
   }

@@ -20,7 +20,9 @@ import { logClientMessage } from '../status/driver-events.ts';
 const TEXT_MAX_LENGTH = 12 * 1024;
 const EVENT_MAX_LENGTH = TEXT_MAX_LENGTH + 1024;
 
-/** The values in the message of an event, without what its flyweight derives from them. */
+/**
+ * The fields that a caller supplies for an event. Offsets and lengths are omitted, since the flyweight computes them.
+ */
 type Fields<Name extends EventName> = Omit<EventFlyweights[Name], keyof Flyweight | `${string}${'Offset' | 'Length'}`>;
 
 /** @source aeron-driver/ClientProxy */
@@ -37,7 +39,12 @@ export class ClientProxy {
     this.#events = events;
   }
 
-  /** @param fields texts must be in the order of the message, because each starts where the previous one ends. */
+  /**
+   * Broadcasts one event to all clients.
+   *
+   * @param fields the event's values. Text fields must be listed in the order in which they occur in the message,
+   * because each text starts where the previous one ends.
+   */
   send<Name extends EventName>(name: Name, fields: Fields<Name>): void {
     const message: Flyweight = this.#flyweights[name];
     const { encodedLength } = Object.assign(message.wrap(this.#buffer, 0), fields);

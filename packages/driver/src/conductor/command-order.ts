@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which commands may pass one that waits for a name server. Two commands keep their order if one changes
- * something that the other changes or uses. See ADR 255. Conductor only.
+ * Decides which commands may overtake a command that waits for a name server. Two commands keep their order if one
+ * changes something that the other changes or uses. See ADR 255. Conductor only.
  */
 import type { CommandName } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -26,11 +26,11 @@ export interface Subject {
 
 /** The names of the things that a command touches. */
 export interface Footprint {
-  /** The client, registrations and endpoints that it adds or closes. */
+  /** The client, registrations and endpoints that the command adds or closes. */
   readonly changes: readonly string[];
-  /** Those that must exist while it runs. */
+  /** The client, registrations and endpoints that must exist while the command runs. */
   readonly uses: readonly string[];
-  /** The tags, ports and addresses that it takes or gives up. */
+  /** The tags, UDP ports and addresses that the command takes or gives up. */
   readonly places: ReadonlySet<string>;
   readonly destination?: Destination;
 }
@@ -57,7 +57,10 @@ export function subjectOf(name: CommandName, correlationId: number, message: obj
   return { name, clientId, correlationId, channel, resourceId, destinationId };
 }
 
-/** Whether the first step of a command only asks for names. A spy is removed by the text of its channel. */
+/**
+ * Whether the first step of a command does nothing but look up host names. Removing a spy destination needs no lookup,
+ * because the spy is identified by the text of its channel.
+ */
 export function beginsWithLookup({ name, channel }: Subject): boolean {
   const isLocal =
     channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
@@ -74,15 +77,22 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
 }
 
 /**
- * A destination can be added by its name and removed by its IP address, or the reverse. Two names count as two hosts,
- * because the members of a cluster often have the same port, and the name of a dead one must not hold up the others.
+ * Whether two commands may refer to the same destination. A destination can be added by its host name and removed by
+ * its IP address, or the reverse.
+ *
+ * Two different names count as two hosts, even if the UDP port is the same. Cluster members often use the same port,
+ * and the lookup of a dead member's name must not delay the commands for the other members.
  */
 function mayBeSame(a: Destination, b: Destination): boolean {
   const mayBeAlias = a.isNamed !== b.isNamed && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
   return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
 }
 
-/** @param earlier the footprints of the commands that still wait, oldest first. */
+/**
+ * Computes what a command changes and uses.
+ *
+ * @param earlier the footprints of the commands that still wait, oldest first.
+ */
 export function footprintOf(subject: Subject, earlier: readonly Footprint[], registries: Registries): Footprint {
   switch (subject.name) {
     case 'ADD_PUBLICATION':
@@ -107,11 +117,11 @@ export function footprintOf(subject: Subject, earlier: readonly Footprint[], reg
   }
 }
 
-/** Whether a waiting command still matters after its client has closed, because others would notice its effect. */
+/** Whether a waiting command must still run after its client has closed, because others would notice its effect. */
 export function outlivesClient({ name, clientId, resourceId }: Subject, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
-  // The removal of a publication can revoke it.
+  // Removing a publication can also revoke it, which others would notice.
   if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
     return publicationLinks.items.some((link) => link.registrationId === resourceId);
   }
@@ -130,7 +140,10 @@ function ofAddition({ clientId, correlationId, channel }: Subject, side: Side): 
   };
 }
 
-/** A removal gives up all that the resource holds, and all that the commands before it will add to that. */
+/**
+ * The footprint of removing a publication or subscription. It includes all places that the resource holds now, and all
+ * places that earlier waiting commands will add to the resource.
+ */
 function ofRemoval(
   { clientId, resourceId }: Subject,
   earlier: readonly Footprint[],
@@ -149,7 +162,10 @@ function ofRemoval(
   return footprint;
 }
 
-/** It only uses its publication or subscription, so one dead name does not hold up the other destinations. */
+/**
+ * The footprint of adding or removing a destination. The command counts as using its publication or subscription, not
+ * as changing it. So one name that can't be resolved does not delay the commands for other destinations.
+ */
 function ofDestination(subject: Subject, side: Side, registries: Registries): Footprint {
   const { name, clientId, correlationId, channel, resourceId, destinationId } = subject;
   const endpointId = endpointOf(resourceId, registries)?.endpointId;
@@ -163,7 +179,10 @@ function ofDestination(subject: Subject, side: Side, registries: Registries): Fo
   };
 }
 
-/** Clients change the destinations of a shared publication by its original id, and remove it by that of their link. */
+/**
+ * Finds the endpoint for a registration id. A shared publication has two kinds of id: clients use the publication's
+ * original id to change its destinations, and the id of their own link to remove it.
+ */
 function endpointOf(id: number | undefined, registries: Registries): EndpointRecord | undefined {
   const { networkPublications, publicationLinks, subscriptionLinks } = registries;
   return (
@@ -193,7 +212,10 @@ function heldPlaces(id: number | undefined, { publicationLinks, subscriptionLink
     .flatMap((uri) => placesOf(uri, 'receive'));
 }
 
-/** A local socket is known by its port alone, because any name can stand for a local address. */
+/**
+ * Lists the tags, local UDP port and remote address that a channel occupies. A local socket is identified by its port
+ * alone, because any host name might resolve to a local address.
+ */
 function placesOf(channel: string, side: Side): string[] {
   const tags = [...(parameter(channel, 'tags')?.split(',') ?? []), parameter(channel, 'session-id')?.split('tag:')[1]];
   const endpoint = parameter(channel, 'endpoint');
@@ -211,7 +233,7 @@ function portOf(address: string): string | undefined {
   return /:0*([1-9]\d*)(\/\d+)?$/.exec(address)?.[1];
 }
 
-/** The channel may be invalid. The command reports that when it runs. */
+/** Reads a URI parameter without validating the channel. An invalid channel is reported when the command runs. */
 function parameter(channel: string, name: string): string | undefined {
   return new RegExp(`[?|]${name}=([^|]*)`).exec(channel)?.[1];
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. All errors of
- * commands are answered here. Conductor only.
+ * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. If a command
+ * fails, this class sends the error to the client. Conductor only.
  *
- * A command that waits long for a name server is deferred, and later commands pass it. Only those that touch the same
- * things wait behind it. See ADR 251 and ADR 255.
+ * A command that waits long for a name server is deferred, and later commands overtake it. Only commands that touch the
+ * same resources wait behind it. See ADR 251 and ADR 255.
  */
 
 import { commandById, ErrorCode } from '@aeron/codecs/internal';
@@ -27,14 +27,20 @@ import { AWAITS_NAME, type Steps } from './steps.ts';
 
 const CORRELATION_ID_OFFSET = 8;
 const CORRELATED_LENGTH = 16;
-/** For messages that are too short to contain one. */
+/** The id used to answer a message that is too short to contain a correlation id. */
 const UNKNOWN_CORRELATION_ID = 0;
 
-/** A name that takes no longer keeps the order of the ring, as in Java Aeron. */
+/**
+ * How long a command may wait for a name lookup before it is deferred. With faster lookups, commands run in the order
+ * of the ring buffer, as in Java Aeron.
+ */
 const NAME_PATIENCE_NS = 100 * NS_PER_MS;
 /** After this time, the error log says what a command is waiting for. */
 const SLOW_NAME_NS = 2000 * NS_PER_MS;
-/** With so many deferred commands, further ones stay in the ring. Peers can cause half: see `PENDING_LOOKUPS`. */
+/**
+ * The most commands that may be deferred. At this limit, further commands stay in the ring buffer. Peers can cause at
+ * most half of this number: see `PENDING_LOOKUPS`.
+ */
 const MAX_DEFERRED_COUNT = 4096;
 
 interface Command extends Subject {
@@ -46,16 +52,16 @@ interface Command extends Subject {
 
 interface DeferredCommand extends Command {
   readonly footprint: Footprint;
-  /** The earlier commands that it must follow. It is empty once the command may go on. */
+  /** The earlier commands that must finish before this one. The list is emptied once this command may continue. */
   predecessors: readonly DeferredCommand[];
 }
 
 export class CommandRunner {
   readonly #dependencies: ConductorDependencies;
   readonly #handlers: ReturnType<typeof commandHandlers>;
-  /** The command in progress. No other one changes anything meanwhile. */
+  /** The command in progress. No other command changes anything until it is done. */
   #current: Command | undefined;
-  /** The commands that wait for a name, or behind one that does. Oldest first. */
+  /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferred = new Set<DeferredCommand>();
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
@@ -73,7 +79,7 @@ export class CommandRunner {
     return this.#deferred.size > 0;
   }
 
-  /** @returns the number of commands that have begun or ended. One that waits is no work. */
+  /** @returns the number of commands that have begun or ended. A command that only waits is not counted. */
   doWork(): number {
     let workCount = 0;
     if (this.#current === undefined && !this.#dependencies.isApplyingBackPressure) {
@@ -124,7 +130,8 @@ export class CommandRunner {
       return;
     }
     const steps = this.#runLater(handler, copyOf(buffer, offset, length), length);
-    // Its own lookup begins now. Otherwise the times of all lookups in a queue would add up.
+    // Start this command's name lookup now, while it waits. Otherwise the lookups of queued commands would run one
+    // after another, and their delays would add up.
     if (beginsWithLookup(subject)) {
       assert(steps.next().value === AWAITS_NAME, 'a command must look up its names before it changes anything');
     }
@@ -138,7 +145,10 @@ export class CommandRunner {
     return { footprint, predecessors: earlier.filter((command) => mustKeepOrder(footprint, command.footprint)) };
   }
 
-  /** The close of a client would undo these commands, so it need not wait for their names. */
+  /**
+   * Drops the deferred commands of a client that is closing, except those whose effect outlives the client. Closing
+   * would undo them anyway, so it need not wait for their name lookups.
+   */
   #abandonCommandsOf(clientId: number | undefined): void {
     for (const command of this.#deferred) {
       if (command.clientId === clientId && !outlivesClient(command, this.#dependencies)) {
@@ -158,7 +168,8 @@ export class CommandRunner {
 
   #stepCurrent(command: Command): number {
     const state = this.#step(command);
-    // Deferred commands show that the name server is slow. Then being patient with each command would add up.
+    // If other commands are already deferred, the name server is known to be slow, so defer this one at once. Waiting
+    // `NAME_PATIENCE_NS` for each command would add up.
     const isSlow = state === AWAITS_NAME && (this.hasDeferred || this.#ageNs(command) > NAME_PATIENCE_NS);
     if (isSlow) {
       this.#deferred.add({ ...command, ...this.#orderOf(command) });
@@ -169,7 +180,7 @@ export class CommandRunner {
     return state === 'done' ? 1 : 0;
   }
 
-  /** Lets the deferred commands go on, until one of them is in progress. @returns how many have ended. */
+  /** Continues the deferred commands, until one of them becomes the current command. @returns how many have ended. */
   #resumeDeferred(): number {
     let endedCount = 0;
     for (const command of this.#deferred) {
@@ -191,7 +202,11 @@ export class CommandRunner {
     return endedCount;
   }
 
-  /** A removal has taken effect only when the receiver has closed the sockets. Until then their channel is refused. */
+  /**
+   * Whether a deferred command must still wait for its predecessors. It also waits while any receive endpoint is
+   * closing: a removal takes effect only when the receiver has closed the sockets, and until then their channel is
+   * refused.
+   */
   #isHeld({ predecessors }: DeferredCommand): boolean {
     return (
       predecessors.length > 0 &&
@@ -241,7 +256,7 @@ export class CommandRunner {
   #refuse(correlationId: number, error: unknown): void {
     const answer = errorAnswer(error);
     const { errorCode } = answer;
-    // The client is expected to retry, which is not worth an entry in the error log.
+    // The client is expected to retry after a temporary refusal, so such a refusal is not logged.
     if (errorCode !== ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE) {
       this.#dependencies.onError(toError(error));
     }
@@ -249,14 +264,14 @@ export class CommandRunner {
   }
 }
 
-/** The ring reuses the bytes of a message. */
+/** Copies a message out of the ring buffer, which will reuse the message's bytes. */
 function copyOf(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
   const copy = AtomicBuffer.allocate(Math.ceil(length / 8) * 8);
   copy.putBytes(0, buffer, offset, length);
   return copy;
 }
 
-/** Lets the client know about a malformed message if that contains at least its correlation id. */
+/** Reads the correlation id of a message that may be malformed, so that an error can be sent to its client. */
 function correlationIdOf(buffer: AtomicBuffer, offset: number, length: number): number {
   return length >= CORRELATED_LENGTH
     ? buffer.getInt64Unaligned(offset + CORRELATION_ID_OFFSET)

@@ -49,16 +49,16 @@ import {
 export interface CommandHandler {
   readonly flyweight: Flyweight;
   /**
-   * Carries the command out, or begins to. The flyweight is wrapped on a valid message, whose bytes are reused after
-   * the call.
+   * Carries out the command, or begins to. Before the call, the flyweight has been wrapped around a valid message. The
+   * message's bytes are reused after the call.
    *
-   * @param length of the message.
+   * @param length the length of the message.
    * @returns the remaining work if the command has to wait for other agents.
    */
   readonly run: (dependencies: ConductorDependencies, length: number) => Steps | undefined;
 }
 
-/** Undefined when the command is complete. */
+/** The remaining steps of a command, or undefined if the command is complete. */
 type Remaining = Steps | undefined;
 type Run<F extends Flyweight, Result> = (message: F, dependencies: ConductorDependencies, length: number) => Result;
 
@@ -90,7 +90,7 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Reques
 }
 
 function addPublication(isExclusive: boolean): CommandHandler {
-  // Publishing as a spy is refused when the channel is resolved.
+  // A publication on a spy channel takes the network path, which refuses it when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
   return handler(new AddPublicationFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
@@ -115,7 +115,7 @@ function sendDestination(command: StreamCommand<DestinationRequest>): CommandHan
   return destination({ ipc: command, spy: command, network: command });
 }
 
-/** Creates new flyweights. @source aeron-driver/ClientCommandAdapter */
+/** Creates the table of command handlers, with new flyweights. @source aeron-driver/ClientCommandAdapter */
 export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>> {
   return {
     ADD_PUBLICATION: addPublication(false),
@@ -145,12 +145,18 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
 
 // Client commands about the client itself and the driver as a whole.
 
-/** Ignored for an unknown client. @source aeron-driver/DriverConductor (onClientKeepalive) */
+/**
+ * Refreshes the client's heartbeat. An unknown client is ignored.
+ * @source aeron-driver/DriverConductor (onClientKeepalive)
+ */
 function clientKeepalive({ clientId }: CorrelatedCommandFlyweight, { clients, clock }: ConductorDependencies): void {
   clients.byId(clientId)?.onKeepalive(clock.epochMs());
 }
 
-/** Its resources are released at the next timer tick. @source aeron-driver/DriverConductor (onClientClose) */
+/**
+ * Marks the client as closed. Its resources are released at the next timer tick.
+ * @source aeron-driver/DriverConductor (onClientClose)
+ */
 function clientClose({ clientId }: CorrelatedCommandFlyweight, { clients }: ConductorDependencies): void {
   clients.byId(clientId)?.onClosedByCommand();
 }
@@ -166,7 +172,10 @@ function nextAvailableSessionId(
   });
 }
 
-/** Never answered, also if the token is wrong. @source aeron-driver/DriverConductor (onTerminateDriver) */
+/**
+ * Asks the driver to terminate if the token is accepted. The client gets no answer, even if the token is wrong.
+ * @source aeron-driver/DriverConductor (onTerminateDriver)
+ */
 function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): void {
   const ask = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
   if (isApproved('validateTermination', ask, resources.onError)) {

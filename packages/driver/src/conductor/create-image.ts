@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates an image of a stream after the receiver got its SETUP frame. If nobody subscribes to the stream or it is
- * invalid the receiver is told so, and may ask again. Conductor only.
+ * Creates an image of a stream after the receiver got its SETUP frame. If the stream has no subscription, or the SETUP
+ * is invalid, the conductor tells the receiver, which may ask again later. Conductor only.
  */
 import {
   computePosition,
@@ -129,7 +129,7 @@ function matchingSubscriptions(
     : [];
 }
 
-/** The values come from the network, so they are validated. */
+/** Validates the MTU and the term length of a SETUP frame, because they come from the network. */
 function checkRequest(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
   const { mtuLength, termLength } = request;
   const mtuProblem = parameterProblem('mtu', mtuLength);
@@ -150,15 +150,15 @@ function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: str
   );
 }
 
-// Creates an image after its log: allocates the counters and the slot of shared state, passes it to the receiver, and
-// tells the subscribers. Conductor only.
+// The following code creates an image once its log exists. It allocates the counters and the slot of shared state,
+// passes the image to the receiver, and tells the subscribers. Conductor only.
 
-/** Owner of counters without client. */
+/** The owner id of counters that belong to no client. */
 const NO_CLIENT = -1;
 const INT32_RANGE = 2 ** 32;
 
 /**
- * Owns the log from now on.
+ * Creates the image. This function takes ownership of the log, and frees the log if the creation fails.
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use.
  */
@@ -217,7 +217,10 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
   });
 }
 
-/** In Java Aeron's order, because users see the counter ids. Congestion control may add its own counters. */
+/**
+ * Allocates the image's counters. The order is the same as in Java Aeron, because users see the counter ids. Congestion
+ * control may add its own counters.
+ */
 function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: Keep) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;

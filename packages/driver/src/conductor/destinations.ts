@@ -15,7 +15,8 @@ import { addressesOf, type DestinationRequest, type Steps, whenOpen } from './st
 // ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
 
 /**
- * An unknown name is accepted. The sender has it resolved again later.
+ * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender asks for it
+ * to be resolved again later.
  *
  * @source aeron-driver/DriverConductor (AddSendDestinationCommand)
  */
@@ -106,7 +107,12 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
-/** The receiver has the name resolved later, so a slow one holds up nothing. @returns false without `path-to`. */
+/**
+ * Adds or removes a `path-to` destination. The receiver asks for the host name to be resolved later, so a slow lookup
+ * does not delay this command.
+ *
+ * @returns false if the channel has no `path-to`.
+ */
 function tryChangePath(
   { correlationId, registrationId, channel }: DestinationRequest,
   isAdded: boolean,

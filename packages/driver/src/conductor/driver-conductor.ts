@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's duty cycle: at timer ticks checks clients and streams, carries out the next request of each agent and
- * the next client command, and updates the flow control of the streams that are due. It never waits and does no slow
- * work itself. Conductor only.
+ * The conductor's duty cycle. At timer ticks it checks clients and streams. It carries out the next request of each
+ * agent and the next client command, and updates the flow control of the streams that are due. It never waits and does
+ * no slow work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
  */
@@ -23,7 +23,10 @@ import { CommandRunner } from './command-runner.ts';
 import { ConductorDependencies } from './conductor-dependencies.ts';
 
 const EPOCH_UPDATE_INTERVAL_NS = 1_000_000;
-/** A killed subscriber blocks its publishers until the conductor notices. Looking for a thread takes about 1 us. */
+/**
+ * How often the conductor checks that the clients' threads still run. The interval is short, because a killed
+ * subscriber blocks its publishers until the conductor notices. Checking one thread takes about 1 us.
+ */
 const THREAD_CHECK_INTERVAL_NS = 100_000_000;
 
 export class DriverConductor implements Agent {
@@ -58,14 +61,15 @@ export class DriverConductor implements Agent {
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, look: () => this.#lookForCommand() };
     }
-    // The answers come before the command that waits for them.
+    // The answers of other agents are handled first, so that a command waiting for them can continue in the same pass.
     this.#stages = [
       () => natives.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => this.#commands.doWork(),
       () => dependencies.logMemories.doWork(clock.now),
     ];
-    // In Java Aeron's order: the resources of a client are released in the tick that finds the client gone.
+    // The order is Java Aeron's. Clients come first, so a client's resources are released in the same tick that finds
+    // the client gone.
     const ticked = [
       dependencies.clients,
       dependencies.publicationLinks,
@@ -89,7 +93,7 @@ export class DriverConductor implements Agent {
     return this.#commands.isBusy || this.#agentEvents.isBusy;
   }
 
-  /** Starts the timers again, because this can be long after construction. */
+  /** Restarts the timers, because the agent may start long after it was constructed. */
   onStart(): void {
     this.#blockedCommands = this.#startTimers();
   }
@@ -99,7 +103,7 @@ export class DriverConductor implements Agent {
     return this.schedule.doWork();
   }
 
-  /** The other agents have closed already. */
+  /** Releases everything that the conductor holds. The other agents have already closed. */
   onClose(): void {
     const { natives, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
       this.#dependencies;
@@ -153,7 +157,8 @@ export class DriverConductor implements Agent {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
-    // A time in the past belongs to a check that waits for a command.
+    // The thread check can be overdue, because it waits until pending commands are done. So wake no sooner than 1 ms
+    // from now.
     const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemories.nextStepNs) + 1, now.ns + NS_PER_MS);
     if (dueNs < job.deadlineNs) {
       job.wakeAt(dueNs, timerSlackNs);
@@ -180,7 +185,10 @@ export class DriverConductor implements Agent {
     }
   }
 
-  /** Whether threads of clients have ended. Then the next tick can't wait. Their last commands come first. */
+  /**
+   * Whether the thread of any client has ended, in which case the timer tick must run at once. The check is postponed
+   * while commands are pending, so that the last commands of a client are handled first.
+   */
   #haveClientsEnded(now: CycleTime): boolean {
     if (now.ns <= this.#threadCheckDeadlineNs) {
       return false;
@@ -229,7 +237,7 @@ class BlockedCommandsCheck {
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
-  /** @param timeoutNs the client liveness timeout; no living client takes as long to write a command. */
+  /** @param timeoutNs the client liveness timeout. No live client takes this long to write a command. */
   constructor(ring: ManyToOneRingBuffer, timeoutNs: number, nowNs: number) {
     this.#ring = ring;
     this.#timeoutNs = timeoutNs;

@@ -25,14 +25,14 @@ export abstract class EndpointRecord {
   /**
    * Whether the channel has the tag of this endpoint.
    *
-   * @throws AeronError INVALID_ARGUMENT if it does, but contradicts the channel of the endpoint.
+   * @throws AeronError INVALID_ARGUMENT if the tag matches, but the channel contradicts the endpoint's own channel.
    */
   abstract matchesTag(channel: UdpChannel): boolean;
   /** Frees the counters. */
   abstract close(): void;
 }
 
-/** The lengths that an endpoint of this channel has: those in the URI, else the settings. */
+/** The socket buffer lengths for an endpoint of this channel. Values in the URI override the driver's settings. */
 export function bufferLengthsOf(channel: UdpChannel, { config }: BaseDependencies): SocketBufferLengths {
   return {
     socketSendBufferLength: channel.socketSendBufferLength || config.socketSendBufferLength,
@@ -86,7 +86,7 @@ class EndpointStatus {
     return this.state === 'ACTIVE';
   }
 
-  /** @param boundAddress undefined if the destinations have the sockets. */
+  /** @param boundAddress the socket's local address. Undefined if only the endpoint's destinations have sockets. */
   onOpened(boundAddress: string | undefined): void {
     this.#state.transition('ACTIVE');
     if (boundAddress !== undefined) {
@@ -102,7 +102,8 @@ class EndpointStatus {
   }
 
   /**
-   * The remote address has changed. The endpoint stays open if it is unreachable, because the address can change again.
+   * Updates the status counter after the remote address has changed. The endpoint stays open even if the new address is
+   * unreachable, because the address can change again.
    */
   onMoved(isConnected: boolean): void {
     if (this.state === 'ACTIVE') {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's records of channel endpoints of one direction. Streams of the same channel share an endpoint: it is
- * opened for the first one and closed after the last one. Conductor only.
+ * The conductor's records of either the send or the receive channel endpoints. Streams of the same channel share an
+ * endpoint, which is opened for the first stream and closed after the last stream. Conductor only.
  */
 
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
@@ -16,23 +16,26 @@ import type { EndpointRecord } from './endpoint-record.ts';
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
   readonly #name: string;
-  /** By id. A leader has one for each client, so neither lookup may visit them all. */
+  /**
+   * The endpoints by id and by canonical form. A cluster leader has an endpoint for each client, so these two lookups
+   * must not scan all endpoints.
+   */
   readonly #endpoints = new Map<number, Endpoint>();
   readonly #byForm = new Map<string, Endpoint[]>();
 
-  /** @param name of an endpoint in error messages. */
+  /** @param name what error messages call an endpoint of this registry. */
   constructor(dependencies: BaseDependencies, name: string) {
     this.dependencies = dependencies;
     this.#name = name;
   }
 
-  /** Asks the other agent to close the sockets. */
+  /** Asks the sender or receiver to close the endpoint's sockets. */
   protected abstract closeSockets(endpoint: Endpoint): void;
 
-  /** Where others can begin to talk to the socket of a channel; undefined if it does not listen. */
+  /** The address at which the channel's socket accepts contact from other hosts, or undefined if it does not listen. */
   protected abstract listeningAddress(channel: UdpChannel): string | undefined;
 
-  /** Whether the other agent has yet to close the sockets of some endpoint. */
+  /** Whether any endpoint is still waiting for the sender or receiver to close its sockets. */
   get isAnyClosing(): boolean {
     return [...this.#endpoints.values()].some(({ status }) => status.state === 'CLOSING');
   }
@@ -73,7 +76,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     return endpoint !== undefined;
   }
 
-  /** The other agent has closed the sockets. */
+  /** Removes an endpoint after the sender or receiver has closed its sockets. */
   onClosed(endpointId: number): void {
     const endpoint = this.#remove(endpointId);
     if (endpoint !== undefined) {
@@ -111,7 +114,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** @throws AeronError INVALID_URI if the socket would listen without keys, and the settings forbid that. */
+  /** @throws AeronError INVALID_URI if the socket would listen without security keys, and the settings forbid that. */
   protected checkExposure(channel: UdpChannel, security = channel.security): void {
     const address = this.listeningAddress(channel);
     const refusal = address && this.dependencies.exposure.refusal(address, security);
@@ -127,7 +130,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Whether a channel gets a further endpoint although one with the same addresses exists. */
+  /** Whether a channel needs an endpoint of its own, although an endpoint with the same addresses exists. */
   protected needsOwnSocket(_channel: UdpChannel, _existing: UdpChannel): boolean {
     return false;
   }
@@ -144,7 +147,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     );
   }
 
-  /** Endpoints with different tags are different, even if their addresses are the same. */
+  /** Finds an endpoint with the channel's addresses. An endpoint with a different tag does not match. */
   #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
     const { canonicalForm, tag } = wanted;
     return this.#byForm

@@ -20,17 +20,24 @@ import type { LogUse } from './log-memory.ts';
 import type { LogReservation } from './peer-budgets.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/** Less progress frees no page. */
+/** The least progress that is worth an extra status message. Less progress would not free a memory page. */
 const REPORTED_STEP_LENGTH = 4096;
 /**
- * A sender that is silent for so long does not repair a gap soon. It must not keep the driver busy with short timers.
+ * After this time without packets, a sender counts as silent. It is unlikely to repair a gap soon, so its gaps must not
+ * keep the driver busy with short timers.
  */
 const SILENCE_NS = 20_000_000;
-/** The gaps of a silent sender are looked at after a time that doubles, up to this one. */
+/** While a sender is silent, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
-/** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
+/**
+ * An image may hold this many bytes of memory for each byte that has arrived. Without this limit, a sender could use up
+ * memory with padding and gaps, which cost it nothing to send.
+ */
 const HELD_PER_RECEIVED = 4;
-/** The lead of the reservation if the sender does not wait for this receiver, as in a multicast group. */
+/**
+ * How far the memory reservation runs ahead of the highest position if the sender does not wait for this receiver, as
+ * in a multicast group.
+ */
 const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
@@ -75,19 +82,22 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
   /**
-   * Whether the next update reports any progress of the subscribers, so that both ends can give back what they have
-   * read.
+   * Whether the next update sends a status message even for little progress of the subscribers. Both ends can then free
+   * the memory of the data that has been read.
    */
   private isReportWanted = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
-  /** The reserved position, as the receiver knows it. */
+  /** The end of the memory reservation, as last passed to the receiver. */
   private readonly reservedPosition = new Int64Cell();
   /** How far the reservation should be ahead of the highest position. */
   private leadLength: number;
-  /** What congestion control wanted for the last status message. The reservation may have allowed less. */
+  /** The window that congestion control wanted for the last status message. The reservation may have allowed less. */
   private wantedWindowLength: number;
-  /** The time of the last packet by the receiver's clock, and when a search for gaps first saw it. */
+  /**
+   * `lastPacket` is the time of the last packet, by the receiver's clock. `heard` is the conductor's time at which a
+   * search for gaps last saw a new packet or other progress.
+   */
   private readonly lastPacket = new Int64Cell();
   private readonly heard = new Int64Cell();
   private readonly nextScan = new Int64Cell();
@@ -162,7 +172,8 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
-    // A subscriber that is behind can move at any time without waking the conductor.
+    // A subscriber that is behind can move at any time without waking the conductor, so the image still counts as
+    // moving.
     this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value;
     this.advance(now);
     const { congestionControl, progress } = this;
@@ -193,7 +204,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     return 1;
   }
 
-  /** Also makes the next update report what the subscribers have read since the last status message. */
+  /**
+   * Returns the lowest position that can still be read. Also makes the next update report what the subscribers have
+   * read since the last status message.
+   */
   neededPosition(): number {
     this.isReportWanted = true;
     return this.slowestBelow(this.state.sentSmPosition);
@@ -211,12 +225,16 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.cleaner.skip(start, end);
   }
 
-  /** As of the last update. */
+  /** Whether the image had a gap at the last update. */
   get hasGap(): boolean {
     return this.complete.value < this.highest.value;
   }
 
-  /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */
+  /**
+   * Whether the conductor must poll this image instead of waiting to be woken. That is so while there is a gap, whose
+   * timers are short. It is also so while there is unread data and the window is small, because subscribers signal
+   * their progress too rarely for a window that congestion control has reduced.
+   */
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
     if (this.isSilent) {
@@ -236,15 +254,17 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   }
 
   /**
-   * If all subscribers rest, what is complete counts as consumed, so that the sender goes on without them.
+   * Sets `slowest` to the position of the slowest subscriber, but no lower than the position of the last status
+   * message.
    *
-   * Sets `slowest` to the position of the slowest subscriber, at least that of the last status message.
+   * If all subscribers are untethered and resting, all complete data counts as consumed, so that the sender continues
+   * without them.
    */
   private trackSubscribers(): void {
     this.slowest = (this.hasSubscribers ? this.highest : this.complete).value;
     this.fastest = this.fastestPosition;
     this.scanSubscribers();
-    // Subscribers write any value. Only whole frames that were received are plausible.
+    // A subscriber can write any value to its position counter, so limit the values to whole frames that were received.
     this.fastestPosition = Math.min(this.fastest, this.highest.value);
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
@@ -252,7 +272,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** Searches for gaps, starting where the image was complete. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
-    // Reading a hole takes a page, too.
+    // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
     const hwm = Math.min(this.highest.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);

@@ -41,7 +41,12 @@ export interface LossTreatment {
   readonly isGroup: boolean;
 }
 
-/** @param random uniform in [0, 1). @source aeron-driver/DriverConductor (resolveDelayGenerator) */
+/**
+ * Chooses how long an image waits before it sends a NAK.
+ *
+ * @param random returns uniformly distributed numbers in [0, 1).
+ * @source aeron-driver/DriverConductor (resolveDelayGenerator)
+ */
 export function feedbackDelay(
   { isReliable, isGroup }: LossTreatment,
   { nakDelayNs }: Pick<UdpChannel, 'nakDelayNs'>,
@@ -58,7 +63,10 @@ export function feedbackDelay(
   return new StaticDelayGenerator(delayNs, Math.max(delayNs, NAK_DELAY_MIN_NS) * config.nakUnicastRetryDelayRatio);
 }
 
-/** Whether all gaps are requested at the same time. Not in groups, because every receiver would send as many NAKs. */
+/**
+ * Whether the image sends NAKs for all its gaps at once. Images in a group do not, because every receiver of the group
+ * would send that many NAKs.
+ */
 export function requestsAllGaps({ isReliable, isGroup }: LossTreatment, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;
 }

@@ -12,7 +12,7 @@ import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export class IpcFlow extends PublisherFlow {
-  /** The limit only moves by at least this much, which saves cache misses in the publisher. */
+  /** The smallest step by which the publisher limit moves. Moving it less often saves cache misses in the publisher. */
   private readonly tripGain: number;
   private tripLimit = 0;
   private consumedPosition = 0;
@@ -32,7 +32,7 @@ export class IpcFlow extends PublisherFlow {
     return this.consumedPosition;
   }
 
-  /** As `consumerPosition`, while `update` is no longer called. */
+  /** Samples the subscribers and returns the new `consumerPosition`. Used once `update` is no longer called. */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;
     this.fastest = this.consumedPosition;
@@ -42,8 +42,8 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * @param hasConsumers if there are consumers but no subscribers, all of them rest, and the publisher goes on without
-   * them.
+   * @param hasConsumers whether the stream has any subscriber, including resting untethered ones. If all subscribers
+   * are resting, the publisher continues without them.
    */
   override update(hasConsumers = false): number {
     this.hasMoved = this.samplePublisher();
@@ -79,7 +79,9 @@ export class IpcFlow extends PublisherFlow {
     return this.joinPosition();
   }
 
-  /** Without subscribers the publisher must not write what nobody will read. */
+  /**
+   * Lowers the publisher limit when there are no subscribers, so that the publisher writes nothing that nobody reads.
+   */
   private pullLimitBack(): number {
     const position = this.consumedPosition;
     if (this.limit.value <= position) {

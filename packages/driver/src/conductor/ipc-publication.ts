@@ -17,7 +17,7 @@ const LOOPBACK = Uint8Array.of(127, 0, 0, 1);
 /** @source aeron-driver/IpcPublication */
 export class IpcPublication extends Publication<IpcFlow> {
   override readonly channelStatusCounterId = NO_CHANNEL_STATUS_ID;
-  /** After a rejection no subscription is linked until then. */
+  /** After a client has rejected the image, no subscription is linked until this time. */
   #coolDownDeadlineNs: number | undefined;
 
   constructor(fields: PublicationFields, dependencies: StreamDependencies) {
@@ -31,7 +31,9 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.state === 'ACTIVE' || (this.state === 'DRAINING' && !this.#isDrained());
   }
 
-  /** While all subscribers rest, the conductor consumes in their place. */
+  /**
+   * While all subscribers are untethered and resting, the conductor polls the log and skips messages in their place.
+   */
   override get needsPolling(): boolean {
     return !this.flow.hasSubscribers && this.hasConsumers;
   }
@@ -86,7 +88,7 @@ export class IpcPublication extends Publication<IpcFlow> {
   }
 
   protected override onDone(): void {
-    // It holds nothing beyond the log and the counters.
+    // An IPC publication holds only its log and its counters, which `close` releases.
   }
 
   #isDrained(): boolean {

@@ -41,7 +41,8 @@ function linkIfMatching(stream: Subscribable, link: SubscriptionLink, dependenci
   try {
     linkAt(newPosition(stream, link, stream.joinPosition, dependencies), stream, link, dependencies);
   } catch (error) {
-    // All counters are in use: this subscription does not get the stream, but the others do.
+    // All counters are in use. This subscription does not get the stream, but linking continues for other
+    // subscriptions.
     dependencies.onError(toError(error));
   }
 }

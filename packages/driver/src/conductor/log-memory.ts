@@ -13,25 +13,26 @@ import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, t
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './peer-budgets.ts';
 
-/** Above this rate a stream is fast. At this rate, page faults take 1.5 % of a core. */
+/** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
 const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
-/** A stream with a short log is fast at this rate too, because it needs its pages again so soon. */
+/** A stream also counts as fast if it fills this many terms per second, because a short log soon reuses its pages. */
 const FAST_TERMS_PER_SECOND = 2;
-/** Above this rate a slow stream is also looked at between the timer ticks. */
+/** A slow stream above this rate gives back pages between the timer ticks too. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
-/** Ticks can come early. A rate needs this much time. */
+/** The shortest interval over which a rate is measured. Timer ticks can come earlier than that. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
 /** The most that one duty cycle gives back, which takes about a millisecond. */
 const STEP_LENGTH = 4 * 1024 * 1024;
 /**
- * Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet.
+ * The pages within this distance ahead of the writer are never given back. They are kept for messages that have passed
+ * the check of the publisher limit, but have not claimed their space yet.
  */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Such messages could reach this far during one step. Before pages go that are nearer, the publishers are held for
- * `HOLD_NS`.
+ * How far such unclaimed messages could reach during one step. Before pages nearer than this to the writer are given
+ * back, the publishers are stopped for `HOLD_NS`.
  */
 const NEAR_LENGTH = 8 * 1024 * 1024;
 const HOLD_NS = 5_000_000;
@@ -42,7 +43,7 @@ export interface LogUse {
   neededPosition(): number;
   /** The end of what was written or claimed. */
   writtenPosition(): number;
-  /** Nothing is written at or behind this position until the conductor allows it. */
+  /** Nothing is written at or beyond this position until the conductor allows it. */
   reachPosition(): number;
   /** The range reads as zeros now, so it needs no cleaning. */
   onDiscarded(start: number, end: number): void;
@@ -52,19 +53,20 @@ export interface LogMemoryFields {
   readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
   readonly use: LogUse;
   readonly isSparse: boolean;
-  /** If the log is a peer's. */
+  /** Present if the log belongs to a peer. */
   readonly reservation?: LogReservation | undefined;
   /** Shows how many bytes the log holds. */
   readonly counter: AtomicCounter;
   /**
-   * Gives back pages that the writer can reach, by the positions that it would write.
+   * Gives back pages that the writer can reach. `start` and `end` are the positions that the writer would write to
+   * those pages on its next lap.
    *
-   * @returns false to be asked again later.
+   * @returns false if nothing was done, and the call should be repeated later.
    */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
   readonly hold?: (isHeld: boolean) => void;
-  /** Gets the error after which the log is left alone. */
+  /** Called with the first error. After that error, no more pages of this log are given back. */
   readonly onError: ErrorHandler;
 }
 
@@ -112,7 +114,7 @@ export class LogMemory {
     return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#heldStart;
   }
 
-  /** Such a log asks before it takes pages again. */
+  /** Whether a reservation limits the log. Such a log must extend the reservation before it takes pages again. */
   get #hasReservation(): boolean {
     return Number.isFinite(this.#fields.reservation?.end);
   }
@@ -192,7 +194,7 @@ export class LogMemory {
     } else if (log.discard(start, end)) {
       use.onDiscarded(start, end);
     } else {
-      // The cleaner goes on writing zeros, so the log fills up.
+      // The pages can't be given back. The cleaner keeps writing zeros instead, so the log will occupy all its pages.
       this.#canDiscard = false;
       this.isBusy = false;
       return 0;
@@ -204,8 +206,8 @@ export class LogMemory {
   #show(written: number): void {
     const { log, counter, isSparse, reservation, hold } = this.#fields;
     const ringLength = this.#ringLength;
-    // Padding and heartbeats take an image beyond its reservation without touching a page. A publisher can pass it by
-    // one message.
+    // For an image, count nothing beyond the reservation: padding and heartbeats can move its position there without
+    // touching a page. A publisher, in contrast, can really write one message beyond the reservation.
     const touched = hold === undefined ? Math.min(written, reservation?.end ?? written) : written;
     const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
     const usedLength = usedEnd - this.#heldStart;
@@ -225,11 +227,14 @@ export class LogMemory {
   }
 }
 
-/** The logs of a driver. Each is looked at in every timer tick, and a duty cycle gives back only so much. */
+/**
+ * Manages the pages of all logs of a driver. Every timer tick checks each log. One duty cycle gives back only about
+ * `STEP_LENGTH` bytes.
+ */
 export class LogMemories {
   readonly #pageLength: number;
   readonly #all = new Set<LogMemory>();
-  /** Those that may have pages to give back. */
+  /** The logs that may have pages to give back. */
   readonly #due = new Set<LogMemory>();
   readonly #busy = new Set<LogMemory>();
   readonly #onDue: () => void;
@@ -305,7 +310,7 @@ export class LogMemories {
       const length = memory.step(nowNs);
       this.#due.delete(memory);
       if (length > 0) {
-        this.#due.add(memory); // behind the others
+        this.#due.add(memory); // moves to the end of the queue
       } else if (memory.isHolding) {
         holding.push(memory);
       }

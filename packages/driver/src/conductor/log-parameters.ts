@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Contents of the log metadata of publications and images. Tools and clients of both implementations read them. Pure.
+ * Pure functions that compute the log metadata of publications and images. The tools and clients of both this project
+ * and Java Aeron read that metadata.
  */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';

@@ -23,7 +23,10 @@ export interface NetworkPublicationFields extends PublicationFields {
   readonly counters: NetworkPublicationCounters;
 }
 
-/** In the order in which they are allocated. The first one exists only if flow control tracks receivers. */
+/**
+ * The counters of a network publication, in the order in which they are allocated. `flowControlReceivers` exists only
+ * if flow control tracks receivers.
+ */
 export interface NetworkPublicationCounters {
   readonly flowControlReceivers: AtomicCounter | undefined;
   readonly publisherPosition: AtomicCounter;
@@ -71,7 +74,10 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     return super.hasReachedEndOfLife && this.#isSenderReleased;
   }
 
-  /** Without receivers the sender follows the spies, which signal only now and then. */
+  /**
+   * Without receivers, the sender's position follows the spies. Spies signal their progress only now and then, so the
+   * conductor must poll them.
+   */
   override get needsPolling(): boolean {
     const { flow } = this;
     return flow.hasSubscribers && this.params.spiesSimulateConnection && flow.consumerPosition < flow.endPosition;
@@ -114,7 +120,10 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     }
   }
 
-  /** A publisher that waits for receipts needs the sender, however short the linger time is. */
+  /**
+   * Whether the publication may stop lingering. It lingers longer while a request for receipts is unanswered, because
+   * the publisher needs the sender for that answer, however short the linger time is.
+   */
   protected override isLingerOver(nowNs: number): boolean {
     if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.answeredRequestCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
@@ -147,7 +156,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     dependencies.sessionIds.remove(sessionId, streamId, endpoint.channel.canonicalForm);
   }
 
-  /** The spies are done. Receivers can still ask for retransmits. */
+  /** Unlinks the spies and begins to linger. Receivers can still ask for retransmits during that time. */
   #startLinger(nowNs: number): void {
     const { dependencies } = this;
     notifyAllUnavailable(this, dependencies);

@@ -27,17 +27,24 @@ const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_FILE_SYSTEM_FRACTION = 1 / 4;
 /** A stream has five to nine counters. */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** The fractions of a limit that running streams can grow into. The rest stays for new streams. */
+/** Running streams may grow only up to these fractions of a limit. The rest is kept for new streams. */
 const GROWTH_FRACTION_OF_IDENTITY = 1 / 2;
 const GROWTH_FRACTION_OF_FREE_SPACE = 1 / 3;
-/** Booked pages may all be untouched. Even then, half of the free space stays for local publications. */
+/**
+ * The fraction of the free space that peers may book. Booked pages may not have been written yet, and so still count as
+ * free. Even when they all get written, half of the free space remains for local publications.
+ */
 const FRACTION_OF_FREE_SPACE = 1 / 2;
 const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
 /**
- * A reservation moves further than it must by a quarter of what is booked, up to this length, so that it moves seldom.
+ * A reservation is extended by more than is needed, so that it is extended less often. The extra is a quarter of the
+ * booked length, up to this maximum.
  */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
-/** A stream keeps a window of this length whatever others take, so it never stops. The longest frame fits twice. */
+/**
+ * Every stream is guaranteed a window of this length, whatever other streams use, so it never stalls. The window holds
+ * two frames of the maximum length.
+ */
 export const MIN_WINDOW_LENGTH = 128 * 1024;
 
 export interface LogWish {
@@ -50,7 +57,7 @@ export interface LogWish {
 type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters'>;
 
 export class PeerBudgets {
-  /** What is booked for sparse logs. Other logs must leave it free. */
+  /** The bytes booked for sparse logs. Other logs must leave this much space free. */
   sparseLength = 0;
   readonly pageLength: number;
   readonly streams: PeerQuotas;
@@ -111,7 +118,7 @@ export class PeerBudgets {
   }
 
   /**
-   * Takes the place of an image, of those that a subscription has for each peer.
+   * Counts a new image against the subscription's limit of images per peer.
    *
    * @returns a function to call when the subscription no longer polls the image.
    * @throws AeronError LIMIT_REACHED.
@@ -129,7 +136,12 @@ export class PeerBudgets {
     return () => places.release(identity, weight);
   }
 
-  /** @param canGiveBack a log that can't would stop for good, so only the free space limits it. */
+  /**
+   * Whether a peer's log may book `length` more bytes.
+   *
+   * @param canGiveBack whether the log can give pages back to the file system. If it can't, a refusal would stop the
+   * stream for good, so only the free space limits its growth.
+   */
   mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
     const isWithinFraction = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_FRACTION_OF_IDENTITY;
     return canGiveBack
@@ -137,7 +149,7 @@ export class PeerBudgets {
       : this.#fits(length, FRACTION_OF_FREE_SPACE);
   }
 
-  /** A negative length releases memory. */
+  /** Books `length` bytes of memory for a peer. A negative length releases memory. */
   book(identity: string, length: number, isSparse: boolean): void {
     this.memory.take(identity, length);
     this.sparseLength += isSparse ? length : 0;
@@ -149,7 +161,8 @@ export class PeerBudgets {
   }
 
   /**
-   * Takes a place among the commands that wait for a name. How long the name server takes is not held against a peer.
+   * Counts a command against the peer's limit of pending name lookups. Only their number is limited, so the time that
+   * the name server takes is not charged to the peer.
    *
    * @returns a function to call when the lookup has ended.
    * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE, after which clients ask again.
@@ -166,7 +179,10 @@ export class PeerBudgets {
     return this.#clock.nanoTime() / NS_PER_MS;
   }
 
-  /** A peer repeats what was refused. A new error each time would cost more than all the rest, because of its stack. */
+  /**
+   * Throws LIMIT_REACHED if there is a refusal. The error object is reused, because a peer repeats a refused request,
+   * and capturing a new stack each time would cost more than the rest of the handling.
+   */
   #refuseIf(refusal: string | undefined): void {
     if (refusal !== undefined) {
       if (this.#lastRefusal?.message !== refusal) {
@@ -203,17 +219,20 @@ export class LogReservation {
   readonly identity: string;
   /** The log may be written below this position. It never moves back. */
   end = Number.POSITIVE_INFINITY;
-  /** Whether the stream has less room than it needs, so that it must give back pages even if it is fast. */
+  /** Whether the stream has less room than it needs. It must then give back pages, even if it is a fast stream. */
   isShort = false;
-  /** What is booked of the terms, bytes. */
+  /** The bytes booked for the log's terms. */
   length: number;
-  /** Called while the stream is short. */
+  /** Called each time that `extend` leaves the stream with less room than it needs. */
   onShort: () => void = () => undefined;
   readonly #budgets: PeerBudgets;
   readonly #isSparse: boolean;
   readonly #ringLength: number;
   readonly #minLength: number;
-  /** The metadata, and the page at the reserved position, which subscribers read. */
+  /**
+   * The bytes booked in addition to `length`: the metadata, and the page at the reserved position, which subscribers
+   * read.
+   */
   readonly #otherLength: number;
   /** The pages below this position were given back. */
   #start = 0;
@@ -226,7 +245,7 @@ export class LogReservation {
     this.#budgets = budgets;
     this.#isSparse = wish.isSparse;
     this.#ringLength = TERM_COUNT * wish.termLength;
-    // A window begins and ends within a page.
+    // Add two pages, because a window can begin and end in the middle of a page.
     const windowLength = this.#pageUp(Math.min(wish.windowLength, MIN_WINDOW_LENGTH)) + 2 * pageLength;
     this.#minLength = wish.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
     this.#otherLength = metadataLength + pageLength;
@@ -246,11 +265,11 @@ export class LogReservation {
   }
 
   /**
-   * Moves the end as far as the limits allow.
+   * Moves the end of the reservation forward, as far as the limits allow.
    *
-   * @param neededEnd the stream is slowed down unless the reservation reaches this position.
-   * @param wantedEnd is worth having, if memory is left.
-   * @param maxLength the most by which the log may grow beyond its first window, bytes.
+   * @param neededEnd the position that the reservation must reach, or else the stream is slowed down.
+   * @param wantedEnd the position that the reservation should reach if there is enough memory.
+   * @param maxLength the most bytes by which the log may grow beyond its first window.
    */
   extend(neededEnd: number, wantedEnd: number, maxLength: number): void {
     const extraLength = Math.min(this.length / 4, MAX_EXTRA_LENGTH);
@@ -271,10 +290,10 @@ export class LogReservation {
   }
 
   /**
-   * Books what the log holds now.
+   * Adjusts the booking to the memory that the log holds now.
    *
-   * @param start the pages below it were given back.
-   * @param usedEnd may lie behind the reservation.
+   * @param start the position below which the pages were given back.
+   * @param usedEnd the end of the pages in use, which may lie beyond the end of the reservation.
    */
   settle(start: number, usedEnd: number, canGiveBack: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {

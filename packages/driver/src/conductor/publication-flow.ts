@@ -53,7 +53,9 @@ export class PublicationFlow extends PublisherFlow {
     return this.senderPosition.get();
   }
 
-  /** The spies of a stream with receivers only have to keep up with the sender. */
+  /**
+   * The position that spies must keep up with: the sender's if the stream has receivers, and otherwise the publisher's.
+   */
   override get endPosition(): number {
     return this.state.isReceived ? this.senderPosition.get() : this.producers.value;
   }
@@ -122,7 +124,7 @@ export class PublicationFlow extends PublisherFlow {
     this.leadLength = Math.min(Math.max(minLength, reservation.length >>> 2), MAX_LEAD_LENGTH, this.windowLength);
   }
 
-  /** The sender follows this position if spies simulate a connection. */
+  /** Shares the position of the fastest spy with the sender, which follows it if spies simulate a connection. */
   private updateMaxSpyPosition(): void {
     // Spies may have moved on since the publisher was sampled. The next duty cycle sees that.
     const fastest = Math.min(this.fastest, this.producers.value);
@@ -132,7 +134,7 @@ export class PublicationFlow extends PublisherFlow {
     }
   }
 
-  /** Without receivers the publisher must not write what nobody will get. */
+  /** Lowers the publisher limit when there are no receivers, so that the publisher writes nothing that nobody gets. */
   private pullLimitBack(): number {
     const sent = this.sent.value;
     if (this.limit.value <= sent) {

@@ -56,7 +56,7 @@ export interface NewImageSpec extends LossTreatment {
   readonly log: MappedLog;
   /** Closed with the image. */
   readonly reservation: LogReservation;
-  /** Called when its subscriptions no longer poll it. */
+  /** Releases the image's share of its peer's image quota. Called when the subscriptions no longer poll the image. */
   readonly freePlace: () => void;
   /** The matching subscriptions, at least one. */
   readonly links: readonly SubscriptionLink[];
@@ -72,7 +72,10 @@ const ALLOWED: Transitions<PublicationImageState> = {
   DONE: [],
 };
 
-/** Number of status message intervals in which the end of the image is sent. Status messages can get lost. */
+/**
+ * For how many status message intervals the end of the image is announced. It is repeated because status messages can
+ * get lost.
+ */
 const SM_EOS_MULTIPLE = 5;
 
 export interface PublicationImageFields extends NewImageSpec {
@@ -82,7 +85,7 @@ export interface PublicationImageFields extends NewImageSpec {
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
-  /** One of `counters`. */
+  /** The counter that shows the memory used by the log. It is also in `counters`. */
   readonly logMemory: AtomicCounter;
   /** Closed with the image. */
   readonly counters: readonly AtomicCounter[];
@@ -168,7 +171,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   get joinPosition(): number {
-    this.#updateFlow(); // the receiver does not report each packet
+    this.#updateFlow(); // the flow may be out of date, because the receiver does not signal each packet
     return this.#flow.joinPosition();
   }
 
@@ -211,7 +214,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#job.wake();
   }
 
-  /** Updates flow control and follows the receiver. */
+  /** Updates flow control, and reacts to the state changes that the receiver has reported. */
   track(now: CycleTime): number {
     const workCount = this.#updateFlow();
     this.#followReceiver(now);
@@ -285,7 +288,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#enter('DRAINING', nowNs);
   }
 
-  /** @param isKeyRevoked then the subscribers lose what they have not read, which may be minutes of work. */
+  /**
+   * @param isKeyRevoked whether the sender's security key was revoked. If so, the subscribers lose the unread data,
+   * which might have taken them minutes to process.
+   */
   #onDrainingTick(nowNs: number, isKeyRevoked: boolean): void {
     this.#subscribers.checkUntetheredDraining(nowNs);
     const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
@@ -322,7 +328,10 @@ export class PublicationImage implements TrackedStream, Subscribable {
     receiveEndpoints.closeIfUnused(endpoint);
   }
 
-  /** Whether the session has another image, which ends the cool-down when it lingers itself. */
+  /**
+   * Whether another live image exists for the same session. If so, that image ends the session's cool-down when it
+   * begins to linger, and this image must not.
+   */
   #isReplaced(): boolean {
     const { endpoint, sessionId, streamId } = this;
     return this.#dependencies.images.items.some(
@@ -350,16 +359,19 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 }
 
-// Notices a gap that stays open although the sender is heard. Conductor only, at each timer tick.
+// Detects a gap that stays open although packets from the sender keep arriving. Conductor only, at each timer tick.
 
 const STUCK_GAP_NS = 3_000_000_000;
-/** A path that drops everything is another fault, which ends the image. */
+/**
+ * After this time without packets, a gap does not count as stuck. A network path that drops everything is a different
+ * fault, which ends the image.
+ */
 const SILENCE_NS = 1_500_000_000;
 
 class GapWatch {
   readonly #image: PublicationImageFields;
   readonly #onError: ErrorHandler;
-  /** Where the image ended at the last tick, and the receiver's time of the last packet before that. */
+  /** The image's rebuild position at the last tick, and the receiver's time of the last packet seen by that tick. */
   #position = -1;
   #lastPacketTimeNs = 0;
   #heardAtNs = 0;
@@ -389,7 +401,7 @@ class GapWatch {
     }
   }
 
-  /** The length of the gap, up to that of one datagram. */
+  /** The length of the gap, capped at the length of one datagram. */
   #missingLength(): number {
     const { flow, log, setup } = this.#image;
     const offset = this.#position % setup.termLength;

@@ -45,7 +45,7 @@ export interface PublicationFields extends PublicationLogStream {
   readonly log: MappedLog;
   /** Absent for IPC. */
   readonly stateIndex?: number;
-  /** If a peer has asked for the publication. Closed with it. */
+  /** Present if a peer has asked for the publication. It is closed with the publication. */
   readonly reservation?: LogReservation | undefined;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
@@ -78,7 +78,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected readonly flow: Flow;
   protected readonly subscribers: StreamSubscribers;
   protected readonly blockedCheck: BlockedPublisherCheck;
-  /** The log contains nonsense, which clients can cause. The publication ends at the next tick. */
+  /** Whether the log holds invalid data, which a client can cause. The publication then ends at the next tick. */
   protected isCorrupt = false;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
@@ -86,7 +86,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #memory: LogMemory;
   readonly #reservation: LogReservation | undefined;
   #refCount = 0;
-  /** Publishers that do not signal their messages. */
+  /** The number of publishers that do not signal their messages. */
   #silentCount = 0;
   #isConnected = false;
 
@@ -161,7 +161,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   get joinPosition(): number {
-    this.track(); // subscribers do not signal each message
+    this.track(); // the flow may be out of date, because subscribers do not signal each message
     return this.flow.joinPosition();
   }
 
@@ -169,13 +169,13 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     return this.state === 'DONE';
   }
 
-  /** A client publishes to it. */
+  /** Counts one more client that uses this publication. */
   incRef(isSignalling: boolean): void {
     this.#countSilent(isSignalling ? 0 : 1);
     this.#refCount++;
   }
 
-  /** A client has closed its publication. The last one ends the stream. */
+  /** Called when a client has closed its publication. The stream ends when the last client has done so. */
   decRef(isSignalling: boolean): void {
     this.#countSilent(isSignalling ? 0 : -1);
     this.#refCount--;
@@ -286,7 +286,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#job.data.signal();
   }
 
-  /** Nothing more will be published. */
+  /** Stops the publishers, and marks the end of the stream in the log. Returns the end position. */
   protected endStream(): number {
     const position = this.flow.closeLimit();
     putEndOfStreamPosition(this.log.metadata, position);
@@ -307,7 +307,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     }
   }
 
-  /** Runs something that reads the log. */
+  /** Runs work that reads the log. If the work throws, the log is treated as corrupt. */
   protected attempt(work: () => void): void {
     try {
       work();
@@ -371,7 +371,8 @@ class BlockedPublisherCheck {
   #timeOfLastMoveNs: number;
 
   /**
-   * @param timeoutNs no living publisher takes as long to write a message (property aeron.publication.unblock.timeout).
+   * @param timeoutNs how long a message may stay unfinished (property aeron.publication.unblock.timeout). No live
+   * publisher takes this long to write a message.
    */
   constructor(log: MappedLog, timeoutNs: number, consumerPosition: number, nowNs: number) {
     this.#log = log;
@@ -381,7 +382,7 @@ class BlockedPublisherCheck {
   }
 
   /**
-   * @param consumerPosition of the fastest subscriber, which stops at an unfinished message.
+   * @param consumerPosition the position of the fastest subscriber, which stops at an unfinished message.
    * @returns whether a message was unblocked.
    */
   unblockIfStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
@@ -391,8 +392,9 @@ class BlockedPublisherCheck {
   }
 
   /**
-   * As `unblockIfStuck`, but for a stream without publishers, which does not wait for the timeout. Exception: if only
-   * the tail has moved, a publisher that was closed while it published gets the timeout to finish.
+   * Like `unblockIfStuck`, but for a stream that has no publishers left, so it unblocks without waiting for the
+   * timeout. The exception is a claim that has only moved the tail. Its publisher may have been closed in the middle of
+   * publishing, and is given the timeout to finish.
    */
   unblockAbandoned(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;

@@ -62,7 +62,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     return this.samplePublisherPosition();
   }
 
-  /** Any number of publishers can pass the limit at once, but none of them leaves its term. */
+  /**
+   * Returns the end of the term that holds the limit or the publishers' position, whichever is further. Any number of
+   * publishers can overshoot the limit at once, but none of them writes beyond its term.
+   */
   reachPosition(): number {
     return (Math.floor(Math.max(this.limit.value, this.producers.value) / this.termLength) + 1) * this.termLength;
   }
@@ -71,7 +74,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     this.cleaner.skip(start, end);
   }
 
-  /** @cold Back pressures the publishers whatever their window is, or ends that. */
+  /** @cold While `isHeld` is true, the publishers are back pressured regardless of their window. */
   hold(isHeld: boolean): void {
     this.isHeld = isHeld;
     this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
@@ -80,8 +83,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
 
   /**
    * @cold Gives back pages in front of the publishers, which are back pressured meanwhile.
-   * @returns false if they have moved since the last sample. Then nothing was done.
-   * @throws AeronError LOG_BUFFER_CORRUPT if a message has got into the range all the same.
+   * @returns false if the publishers have moved since the last sample. Then nothing was done.
+   * @throws AeronError LOG_BUFFER_CORRUPT if a message was written into the range despite the back pressure.
    */
   discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
     const published = this.producers.value;
@@ -109,7 +112,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     return this.producers.value;
   }
 
-  /** As `samplePublisherPosition`, which leaves the position in `producers`. @returns whether it has moved. */
+  /**
+   * Reads the publisher's position into `producers`, and updates its counter.
+   * @returns whether the position has moved.
+   */
   protected samplePublisher(): boolean {
     const hasMoved = this.producers.sample();
     if (hasMoved) {
@@ -120,8 +126,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   }
 
   /**
-   * Finds the end of the complete messages behind `position`, at most up to the end of the term. In place of
-   * subscribers that have all been left behind.
+   * Finds the end of the complete messages that follow `position`, at most up to the end of the term. The conductor
+   * uses this to advance in place of the subscribers when all of them have been left behind.
    */
   protected skipMessages(position: number): number {
     const offset = position % this.termLength;

@@ -13,7 +13,7 @@ import { EndpointRecord } from './endpoint-record.ts';
 
 /** @source aeron-driver/ReceiveChannelEndpoint (reference counts, counters) */
 export class ReceiveEndpointRecord extends EndpointRecord {
-  /** Undefined if the destinations have the sockets. */
+  /** The counter that shows the socket's local address. Undefined if only the endpoint's destinations have sockets. */
   readonly localAddress: AtomicCounter | undefined;
   readonly destinations: ReceiveDestination[] = [];
   /** The current address of the `control` parameter. */
@@ -49,7 +49,12 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     });
   }
 
-  /** @param sessionId undefined for all sessions. @returns whether it is the first such subscription. */
+  /**
+   * Counts a subscription to a stream or session.
+   *
+   * @param sessionId undefined for all sessions.
+   * @returns whether it is the first subscription with this stream id and session id.
+   */
   addInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
     const count = (this.#interests.get(key) ?? 0) + 1;
@@ -57,7 +62,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     return count === 1;
   }
 
-  /** @returns whether it was the last such subscription. */
+  /** Reverses `addInterest`. @returns whether it was the last subscription with this stream id and session id. */
   removeInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
     const count = (this.#interests.get(key) ?? 0) - 1;

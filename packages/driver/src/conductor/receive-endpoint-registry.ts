@@ -122,8 +122,8 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   /**
-   * A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the
-   * network.
+   * Returns the address that tells on which network the channel listens. A channel without an `endpoint` parameter gets
+   * a UDP port that only its publisher learns, so the publisher's address is used for such a channel.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {

@@ -22,7 +22,7 @@ export function addToReceiver(
   }
 }
 
-/** Gives a response subscription its first session, or that of a restarted responder. */
+/** Binds a response subscription to a session: either its first session, or the session of a restarted responder. */
 export function bindResponseSession(
   link: SubscriptionLink,
   endpoint: ReceiveEndpointRecord,

@@ -47,11 +47,15 @@ export class SendEndpointRecord extends EndpointRecord {
     this.#refCount--;
   }
 
-  /** Whether a spy with this channel means this endpoint. It may name the control port that the system has chosen. */
+  /**
+   * Whether a spy's channel refers to this endpoint. If the operating system chose the endpoint's control port, the
+   * spy's channel may give that port number.
+   */
   isNamedBy(spied: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
     if (security === 'clients' && spied.security !== 'clients') {
-      return false; // a client may have named these addresses, to write into a spy or a recording of the members
+      // A client may have chosen this endpoint's addresses in order to write into a spy or recording of the members.
+      return false;
     }
     const namesChosenPort =
       hasExplicitControl &&

@@ -63,7 +63,10 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     }
   }
 
-  /** Waits until the sender has made the change. Otherwise a message that the client offers next could overtake it. */
+  /**
+   * Asks the sender to add or remove a destination, and waits until it has done so. Otherwise the client's next message
+   * could be sent before the change takes effect.
+   */
   *changeDestinations(command: SenderCommand): Steps {
     this.#unansweredChanges++;
     this.dependencies.sender.send(command);
@@ -77,8 +80,9 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   }
 
   /**
-   * A client can name any address for its replies. That must not keep the members from publishing to it, or from
-   * answering another client there.
+   * Channels with a different security mode or a different owner key get separate sockets. A client can name any
+   * address for its replies, and that must not prevent the members from publishing to that address, or from answering
+   * another client there.
    */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
     const { config } = this.dependencies;

@@ -6,7 +6,7 @@
  * reserved for ids in URIs (properties aeron.publication.reserved.session.id.low and .high).
  */
 
-/** Both ends are included. */
+/** The range of reserved session ids. Both ends are included. */
 export interface ReservedSessionIds {
   readonly low: number;
   readonly high: number;
@@ -25,7 +25,7 @@ export class SessionIds {
     this.#nextSessionId = firstSessionId | 0;
   }
 
-  /** Returns an unused id. It is not reserved: call `add`. */
+  /** Returns an unused id. To mark the id as used, call `add`. */
   nextAvailable(streamId: number, canonicalChannel: string): number {
     for (;;) {
       const sessionId = this.#advance();
@@ -54,7 +54,7 @@ export class SessionIds {
     this.#active.set(key, (this.#active.get(key) ?? new Set<string>()).add(canonicalChannel));
   }
 
-  /** Ignores an unused id. */
+  /** Marks the id as unused. Does nothing if it was not in use. */
   remove(sessionId: number, streamId: number, canonicalChannel: string): void {
     const key = `${streamId}:${sessionId}`;
     const channels = this.#active.get(key);

@@ -10,13 +10,16 @@
  */
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
-/** Yielded while a command waits for a name server. It has changed nothing yet, so other commands may run meanwhile. */
+/**
+ * Yielded while a command waits for a name server. The command has changed nothing yet, so other commands may run
+ * meanwhile.
+ */
 export const AWAITS_NAME = 'awaits-name';
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
 export type Steps<Result = void> = Generator<void | typeof AWAITS_NAME, Result, void>;
 
-/** A parameter with a host that is no IP address. */
+/** Matches a URI parameter whose host is a name rather than an IP address. */
 const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+[%\]]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
 
 export function hasHostName(channel: string): boolean {
@@ -24,7 +27,7 @@ export function hasHostName(channel: string): boolean {
 }
 
 /**
- * Waits for the addresses of a channel. It must come before the command changes anything.
+ * Waits for the addresses of a channel. A command must call this before it changes anything.
  *
  * @throws ControlProtocolError.
  */
@@ -36,7 +39,7 @@ export function addressesOf<Result>(channel: string, request: NativeRequest<Resu
 export function* resultOf<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_NAME): Steps<Result> {
   try {
     if (wait !== undefined) {
-      // The runner can hold a command back here, however quickly the answer comes.
+      // Yield at least once, even if the answer is ready, so that the command runner can hold the command back here.
       yield wait;
     }
     for (;;) {
@@ -74,7 +77,7 @@ export interface AddSubscriptionRequest {
 /** A destination of an existing publication or subscription. */
 export interface DestinationRequest {
   readonly correlationId: number;
-  /** Of the publication or subscription. */
+  /** The registration id of the publication or subscription. */
   readonly registrationId: number;
   readonly channel: string;
 }

@@ -43,7 +43,7 @@ export function removePublication(
 }
 
 /**
- * Removes all its destinations, too. The client closes the images by itself.
+ * Removes a subscription and all its destinations. The client closes the images by itself.
  *
  * @source aeron-driver/DriverConductor (onRemoveSubscription)
  */
@@ -137,7 +137,10 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
   );
 }
 
-/** Also answers the command, because the client must know the subscription before its images. */
+/**
+ * Adds the subscription link, and answers the command at once, because the client must learn of the subscription before
+ * it is told about any image.
+ */
 function addLink(
   request: Request,
   medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,

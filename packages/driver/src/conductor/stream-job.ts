@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the conductor updates a publication or an image: when sender, receiver or a subscriber has moved it, and
- * at each tick. Conductor only.
+ * Decides when the conductor updates a publication or an image: whenever the sender, the receiver or a subscriber has
+ * made progress on the stream, and at each timer tick. Conductor only.
  *
  * @hot
  */
@@ -10,15 +10,19 @@ import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/intern
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
- * Up to this number, streams whose clients do not signal are updated in each pass. With more, the idle ones take turns.
+ * While the driver has at most this many streams, it updates the streams of clients that do not signal in every pass.
+ * With more streams, an idle stream is updated only every `IDLE_TURN_NS`.
  */
 export const FEW_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
 export const VISITS_UNTIL_IDLE = 128;
 export const IDLE_TURN_NS = 4_000_000;
-/** How old the counters of a stream may be that moves without a signal. With many streams, the tick is enough. */
+/**
+ * How often the counters of an IPC stream are refreshed, since the stream can advance without waking the conductor.
+ * With many streams, they are refreshed only at the timer tick.
+ */
 const REFRESH_INTERVAL_NS = 100_000_000;
-/** The interval for a gap whose sender is silent. */
+/** How often an image is updated while it has a gap and its sender is silent. */
 const GAP_INTERVAL_NS = 10_000_000;
 
 /** A publication or an image. */
@@ -27,7 +31,7 @@ export interface TrackedStream {
   readonly stateIndex: number;
   /** Whether the last update has found progress. */
   readonly hasMoved: boolean;
-  /** Whether it can have work soon that nobody signals. */
+  /** Whether the stream must be polled, because it may soon have work that nobody will signal. */
   readonly needsPolling: boolean;
   /** Whether data is missing. */
   readonly hasGap?: boolean;
@@ -52,7 +56,8 @@ export class StreamJob {
     this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
     this.data.isAnnounced = true;
     this.window.isAnnounced = true;
-    consumed.isAnnounced = true; // a client that does not signal makes the conductor poll anyway
+    // This is safe even if a client does not signal, because such a client makes the conductor poll anyway.
+    consumed.isAnnounced = true;
     this.#stream = stream;
     this.#dependencies = dependencies;
     this.#stateIndex = stateIndex;
@@ -67,7 +72,7 @@ export class StreamJob {
     dependencies.streamCount++;
   }
 
-  /** For a change that the conductor has made. */
+  /** Schedules an update of the stream, after the conductor itself has changed something. */
   wake(): void {
     this.#job.wake();
   }

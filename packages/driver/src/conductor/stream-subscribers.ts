@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subscribers of one stream with the counters of their positions, and the untethered ones among them, which the
+ * Holds the subscribers of one stream and their position counters. It also tracks the untethered subscribers, which the
  * stream may leave behind. Conductor only.
  */
 import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
@@ -61,16 +61,17 @@ export class StreamSubscribers {
     this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
   }
 
-  /** Frees the counter of the position. */
+  /** Removes a subscriber, and frees its position counter. */
   remove(link: SubscriptionLink, position: AtomicCounter): void {
     this.#untethered.remove(link);
     this.#close(position);
   }
 
   /**
-   * Untethered subscribers that stay in the last quarter of the window are left behind. The window ends at the fastest
-   * subscriber. If all of them are untethered, it ends where the stream does, so that they can't block it together.
-   * Call it at each tick.
+   * Leaves behind the untethered subscribers that stay in the oldest quarter of the window. Call it at each tick.
+   *
+   * The window normally ends at the fastest subscriber. If all subscribers are untethered, it ends at the end of the
+   * stream instead, so that they can't block the stream by all being slow.
    */
   checkUntethered(nowNs: number): void {
     if (this.#untethered.count === 0) {
@@ -156,7 +157,7 @@ interface Untethered<L, P> {
   timeOfLastUpdateNs: number;
 }
 
-/** Checks per timeout. A subscription leaves a state at the first check after the timeout. */
+/** How many checks run within one timeout. A subscription leaves its state at the first check after the timeout. */
 const CHECKS_PER_TIMEOUT = 4;
 
 export class UntetheredSubscriptions<L extends UntetheredLink, P extends UntetheredPosition> {
@@ -171,7 +172,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     return this.#subscriptions.length;
   }
 
-  /** Interval of `check` at which the timeouts are kept, in ns. Infinity without subscriptions. */
+  /** How often `check` must be called to meet the timeouts, in ns. Infinity if there are no subscriptions. */
   get checkIntervalNs(): number {
     let shortestNs = Number.POSITIVE_INFINITY;
     for (const { state, timeouts } of this.#subscriptions) {
@@ -180,7 +181,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     return shortestNs / CHECKS_PER_TIMEOUT;
   }
 
-  /** Ignores tethered links. */
+  /** Starts to track an untethered subscription. Does nothing for a tethered one. */
   add(link: L, position: P, timeouts: UntetheredTimeouts, nowNs: number): void {
     if (!link.isTether) {
       const state = new StateMachine<UntetheredState>('untethered-subscription', ALLOWED, 'ACTIVE', (from, to) =>
@@ -216,8 +217,8 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   }
 
   /**
-   * Replaces `check` while the stream drains. No subscription loses its image or gets it back. Those that have lost it
-   * will not read the rest, so the stream must not wait for them.
+   * Replaces `check` while the stream drains. During that time, no subscription loses its image or gets it back.
+   * Subscriptions that have already lost it will not read the rest, so the stream must not wait for them.
    */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
@@ -227,7 +228,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  /** Does not close the positions. */
+  /** Forgets all subscriptions, without closing their position counters. */
   clear(): void {
     this.#subscriptions = [];
   }

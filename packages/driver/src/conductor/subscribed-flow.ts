@@ -16,7 +16,8 @@ export abstract class SubscribedFlow {
   /** How far the stream may be ahead of its slowest subscriber. */
   abstract readonly windowLength: number;
   /**
-   * Input and output of `scanSubscribers`. A field, because passing numbers of this size to a function can allocate.
+   * The position of the slowest subscriber, as input and output of `scanSubscribers`. It is a field rather than a
+   * parameter, because passing numbers of this size to a function can allocate.
    */
   protected slowest = 0;
   /** Input and output of `scanSubscribers`. */
@@ -28,7 +29,7 @@ export abstract class SubscribedFlow {
   /** The furthest position of any consumer. */
   abstract get consumerPosition(): number;
 
-  /** End of what the subscribers could have consumed. */
+  /** The end of the data that is available to the subscribers. */
   abstract get endPosition(): number;
 
   /** Where a new subscriber starts. */

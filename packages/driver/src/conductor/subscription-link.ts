@@ -27,7 +27,7 @@ export interface Subscribable {
   /** Whether the subscription matches the channel, the stream id and the session id. */
   isWantedBy(link: SubscriptionLink): boolean;
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
-  /** Frees the counter of the position. */
+  /** Removes a subscriber, and frees its position counter. */
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
 }
 
@@ -61,7 +61,10 @@ export class SubscriptionLink implements ManagedResource {
   readonly #onRemoved: ((link: SubscriptionLink) => void) | undefined;
   readonly #events: DriverEvents;
   readonly #positions = new Map<Subscribable, AtomicCounter>();
-  /** Undefined: any session. For a response subscription: none yet. */
+  /**
+   * The session that the subscription reads. Undefined means any session, except for a response subscription, where it
+   * means that the session is not known yet.
+   */
   #sessionId: number | undefined;
 
   constructor(fields: SubscriptionLinkFields, events: DriverEvents) {
@@ -107,7 +110,7 @@ export class SubscriptionLink implements ManagedResource {
     );
   }
 
-  /** For spies. */
+  /** Whether this link is a spy that wants the given network publication. */
   matchesPublication(endpoint: SendEndpointRecord, streamId: number, sessionId: number): boolean {
     const spied = this.spiedChannel;
     if (spied === undefined || this.streamId !== streamId) {
@@ -117,7 +120,7 @@ export class SubscriptionLink implements ManagedResource {
     return isSameTag || (this.wantsSession(sessionId) && endpoint.isNamedBy(spied));
   }
 
-  /** Its client is checked before it in the same tick. */
+  /** The link ends with its client. Clients are checked before links, so both end in the same timer tick. */
   get hasReachedEndOfLife(): boolean {
     return this.client.hasTimedOut;
   }
@@ -134,7 +137,7 @@ export class SubscriptionLink implements ManagedResource {
     this.#positions.set(subscribable, position);
   }
 
-  /** The stream closes the position. */
+  /** Forgets the stream. The stream itself closes the position counter. */
   unlink(subscribable: Subscribable): void {
     this.#positions.delete(subscribable);
   }

@@ -7,7 +7,7 @@ import { type DriverConfig, driverSettings } from './driver-config.ts';
 /** Minimum delay before lost data is requested, and minimum base of the delay between two NAKs. */
 export const NAK_DELAY_MIN_NS = 1000;
 
-/** Each loss rate, and the setting that must be `debug` for it. */
+/** Pairs each loss rate with the setting that must be `debug` for the rate to take effect. */
 const LOSS_RATES = [
   ['debugSendDataLossRate', 'sendChannelEndpointSupplier'],
   ['debugSendControlLossRate', 'sendChannelEndpointSupplier'],
@@ -15,7 +15,7 @@ const LOSS_RATES = [
   ['debugReceiveControlLossRate', 'receiveChannelEndpointSupplier'],
 ] as const;
 
-/** The arguments of each interceptor, and its name. */
+/** Pairs the setting that holds an interceptor's arguments with that interceptor's name. */
 const LOSS_ARGUMENTS = [
   ['lossArgs', 'loss'],
   ['fixedLossArgs', 'fixed-loss'],
@@ -59,7 +59,9 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
   };
 }
 
-/** A test that asks for loss and gets none passes without testing anything. */
+/**
+ * Warns of loss settings that have no effect. Otherwise a test that asks for loss would pass without testing anything.
+ */
 function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;
   const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];

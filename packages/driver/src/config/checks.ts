@@ -29,7 +29,7 @@ export function powerOfTwo(value: number): string | undefined {
   return isPowerOfTwo(value) ? undefined : 'must be a power of two';
 }
 
-/** For ring and broadcast buffers, which end with a trailer. */
+/** Checks the length of a ring or broadcast buffer, which must be a power of two plus the buffer's trailer. */
 export function powerOfTwoPlus(trailerLength: number): (value: number) => string | undefined {
   return (value) =>
     isPowerOfTwo(value - trailerLength) ? undefined : `must be a power of two plus a trailer of ${trailerLength} bytes`;

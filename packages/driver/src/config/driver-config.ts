@@ -36,7 +36,7 @@ import { strategySettings } from './strategy-settings.ts';
 import { subscriptionSettings } from './subscription-settings.ts';
 import { IDLE_STRATEGY_RULES, threadSettings } from './thread-settings.ts';
 
-/** In the order of the documentation. */
+/** All settings of the driver, in the order of the documentation. */
 export const driverSettings = joinSettings(
   directorySettings,
   cncSettings,
@@ -120,7 +120,7 @@ export function resolveDriverConfig(
     properties[settingName(fitted.key)] ??= valueText(fitted);
   }
   if (given.termBufferSparseFile) {
-    // These logs book their pages before they are written, so they are safe on a small file system, too.
+    // The logs of peers book their pages before writing them, so they can stay sparse even on a small file system.
     properties[settingName('peerSparseFile')] ??= 'true';
   }
   return Object.freeze({
@@ -129,7 +129,10 @@ export function resolveDriverConfig(
   });
 }
 
-/** @returns one text that lists the defaults that were fitted to a file system of `totalSpace` bytes, or none. */
+/**
+ * @returns one warning that lists the defaults that were changed to fit a file system of `totalSpace` bytes, or an
+ * empty list if none was changed.
+ */
 export function smallSpaceWarnings(config: DriverConfig, totalSpace: number): string[] {
   const settings = fittedDefaults(totalSpace)
     .filter(({ key, value }) => config[key] === value)
@@ -171,7 +174,7 @@ function settingName(key: keyof Resolved): string {
 
 // The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container. Pure.
 
-/** One setting, with its default for the space. */
+/** One setting, with the default value that it gets on a small file system. */
 export interface FittedDefault {
   readonly key:
     | 'publicationTermBufferLength'
@@ -182,9 +185,9 @@ export interface FittedDefault {
   readonly value: number | boolean;
 }
 
-/** For 8,192 counters. The CnC file then takes 11 MiB instead of 46. */
+/** Room for 8,192 counters. The CnC file then takes 11 MiB instead of 46 MiB. */
 const COUNTER_VALUES_LENGTH = 2 ** 20;
-/** The driver warns when no more than two logs fit. */
+/** The threshold of the low-storage warning, in terms. The driver warns when there is room for two logs or fewer. */
 const WARNING_TERM_COUNT = 6;
 
 /** @returns nothing if the file system of `totalSpace` bytes is not small. */
@@ -210,7 +213,7 @@ function valueText({ value }: FittedDefault): string {
 
 // Options of the platform that depend on the settings. Pure.
 
-/** For a thread of the driver, and for INVOKER mode. */
+/** The platform options for the driver's own threads, and for INVOKER mode. */
 export function platformOptions({
   mappingProvider,
   datagramTransport,
@@ -220,8 +223,8 @@ export function platformOptions({
 }
 
 /**
- * For agents in the event loop of the application. Only the transport `dgram` uses the event loop, so that datagrams
- * wake them.
+ * The platform options for agents that run in the application's event loop. The transport `auto` becomes `dgram`,
+ * because only `dgram` uses the event loop, and so only its datagrams can wake these agents.
  */
 export function guestPlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;

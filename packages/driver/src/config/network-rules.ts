@@ -37,7 +37,7 @@ export function flowControlGroupTag(config: StrategyConfig): bigint {
   return config.flowControlGroupTag ?? tagFromBytes(config.preferredMulticastFlowControlAsf) ?? -1n;
 }
 
-/** For streams to a group if the channel has no `fc` parameter. */
+/** The flow control strategy of a stream that is sent to a group, if its channel has no `fc` parameter. */
 export function multicastFlowControlStrategy(config: StrategyConfig): StrategyConfig['multicastFlowControlStrategy'] {
   const supplier = config.multicastFlowControlSupplier;
   return supplier === 'default' ? config.multicastFlowControlStrategy : supplier;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings for who may talk to the driver, and for what a peer can make it spend. */
+/** Settings for who may talk to the driver, and for how many resources a peer can make the driver use. */
 
 import { PRIVATE_KEY_PREFIX } from '@aeron/codecs/internal';
 import {
@@ -54,8 +54,9 @@ export const securitySettings = settingsTable(
 );
 
 /**
- * One file without the other must not leave the driver without security. A key in place of a path must not get into
- * messages.
+ * Checks the settings for the key file and the peers file. Setting only one of them is an error, so that the driver
+ * does not silently run without security. A private key given in place of a path is also an error, so that the key does
+ * not appear in later messages.
  */
 export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
   if ([config.securityKeyFile, config.securityPeersFile].some((path) => path?.includes(PRIVATE_KEY_PREFIX))) {
@@ -76,7 +77,7 @@ export function publishedPortsProblem({
     : `expected two ports as outside:inside: aeron.security.published.ports=${wrong}`;
 }
 
-// Settings for what peers can make the driver spend. `LIMITS` says what happens at each limit.
+// Settings that limit the resources that peers can make the driver use. `LIMITS` says what happens at each limit.
 
 export const peerSettings = settingsTable(
   {

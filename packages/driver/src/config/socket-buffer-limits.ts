@@ -24,7 +24,9 @@ export interface SocketBufferProbe {
 }
 
 /**
- * @returns lengths as in the settings; 0 if unknown.
+ * Asks the operating system for its socket buffer limits, and checks the settings against them.
+ *
+ * @returns the limits, as lengths comparable to those in the settings; 0 if unknown.
  * @throws ConfigurationError if the MTU does not fit into the send buffer, or the initial window into the receive
  * buffer.
  * @source aeron-driver/Configuration (validateSocketBufferLengths)
@@ -44,7 +46,10 @@ export async function probeSocketBuffers(
   return limits;
 }
 
-/** Linux reports twice the length that was set, because it includes its own overhead. */
+/**
+ * Converts the limits that the operating system reports into lengths that can be set. Linux reports twice the length
+ * that was set, because it includes its own overhead.
+ */
 export function settableLimits(reported: SocketBufferLimits, operatingSystem: string): SocketBufferLimits {
   const divisor = operatingSystem === 'linux' ? 2 : 1;
   const settable = (length: number): number => Math.floor(length / divisor);

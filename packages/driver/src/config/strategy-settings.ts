@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Settings for flow control and congestion control. Java Aeron's class and symbol names are other spellings of a
- * choice.
+ * Settings for flow control and congestion control. Java Aeron's class and symbol names are accepted as aliases of the
+ * choices.
  */
 import {
   boolean,

@@ -137,8 +137,8 @@ export function threadIdleStrategy(
 }
 
 /**
- * How late the long timers of a sleeping thread may be, so that they share their wake-ups: a small part of their
- * interval.
+ * How late the long timers of a sleeping thread may fire, so that several timers can share one wake-up. The slack is a
+ * small fraction of the timers' intervals.
  */
 export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);

@@ -13,7 +13,12 @@ interface ArchiveInfo {
   readonly archiveDirectoryName: string;
 }
 
-/** Does nothing without an endpoint. @param archive left out for a driver alone. @throws as `answerProbes`. */
+/**
+ * Starts the health endpoint. Does nothing if `endpoint` is undefined.
+ *
+ * @param archive omitted if the process runs only a driver.
+ * @throws as `answerProbes`.
+ */
 export async function answerDriverProbes(
   endpoint: string | undefined,
   aeronDirectoryName: string,
@@ -30,7 +35,7 @@ export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {
     return {
       directories: [],
       healthOf: () => HEALTHY,
-      // The metrics of a running driver have this one.
+      // Add `aeron_up` only while the driver is down, because the metrics of a running driver already include it.
       metricLines: ({ isHealthy }) =>
         isHealthy ? [] : gaugeLines('aeron_up', '1 if the driver is running, 0 if not.', 0),
     };
@@ -43,8 +48,8 @@ export function driverSubject(archive: ArchiveInfo | undefined): HealthSubject {
 }
 
 /**
- * The driver frees the counters of an archive that has ended, or whose conductor has been stuck for the timeout of
- * clients.
+ * Whether the archive runs, judged by whether its counters exist. The driver frees them when the archive has ended, or
+ * when the archive's conductor has been stuck for longer than the client timeout.
  */
 function hasArchive(counters: CountersReader, archiveId: bigint): boolean {
   const { typeId } = ARCHIVE_COUNTERS.CONTROL_SESSIONS;

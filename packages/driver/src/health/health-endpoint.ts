@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread
- * that has started it shows by a heartbeat that it is not stuck. See ADR 225.
+ * that started the server writes a heartbeat to show that it is not stuck. See ADR 225.
  */
 import { setPriority } from 'node:os';
 import {
@@ -18,7 +18,7 @@ import { type HealthServer, serveHealth } from './health-server.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
 const STUCK_MS = 5000;
-/** Beside a busy thread, the server then gets about a tenth of a core. */
+/** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */
 const NICENESS = 10;
 
 export const healthSettings = settingsTable({
@@ -34,7 +34,7 @@ export interface HealthEndpoint {
   close(): Promise<void>;
 }
 
-/** Plain data. `Info` tell the thread what it watches. */
+/** The serializable data with which the health thread starts. `info` tells the thread what to watch. */
 interface HealthPlan<Info> {
   readonly endpoint: string;
   readonly aeronDirectoryName: string;
@@ -47,9 +47,9 @@ interface ThreadData<Info> extends HealthPlan<Info> {
 }
 
 /**
- * Listens until it is closed, and never keeps the process alive.
+ * Starts the health endpoint. It listens until it is closed, and never keeps the process alive.
  *
- * @param module of the thread. It calls `runHealthThread` with the same `subjectOf`.
+ * @param module the module that the thread runs. It must call `runHealthThread` with the same `subjectOf`.
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
 export async function answerProbes<Info>(
@@ -93,7 +93,9 @@ export async function answerProbes<Info>(
   return { close };
 }
 
-/** The whole program of the thread. Its only message is the reason why it can't listen, or null. */
+/**
+ * The main function of the health thread. It posts one message: null if it listens, or else the reason why it can't.
+ */
 export async function runHealthThread<Info>(subjectOf: (info: Info) => HealthSubject): Promise<void> {
   const context = nodeThreadContext();
   const data = context.data as ThreadData<Info>;
@@ -133,7 +135,7 @@ function watched(subject: HealthSubject, heartbeatNs: BigInt64Array): HealthSubj
   };
 }
 
-/** Only on Linux does a priority belong to the calling thread. Elsewhere it would slow down the whole process. */
+/** Lowers the priority of this thread, on Linux only. On other systems the call would slow down the whole process. */
 function lowerPriority(): void {
   try {
     if (process.platform === 'linux') {

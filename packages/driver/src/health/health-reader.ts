@@ -25,15 +25,18 @@ export function unhealthy(problem: string): Health {
 
 /** What runs on the driver: an archive, a member of a cluster, or nothing. */
 export interface HealthSubject<State extends Health = Health> {
-  /** Where it stores data. Those that do not exist are ignored. */
+  /** The directories in which the subject stores data. Directories that do not exist are ignored. */
   readonly directories: readonly string[];
   /** Called only while the driver runs. */
   healthOf(counters: CountersReader): State | Health;
-  /** Its own lines of the metrics. @param counters undefined if it is not healthy. */
+  /** Returns the subject's own metric lines. @param counters undefined if the subject is not healthy. */
   metricLines(health: State | Health, counters: CountersReader | undefined): string[];
 }
 
-/** Keeps the driver's file mapped, because each new mapping of that size causes a full garbage collection. */
+/**
+ * Reads health and metrics from the driver's CnC file. It keeps the file mapped, because each new mapping of that size
+ * causes a full garbage collection.
+ */
 export class HealthReader<State extends Health = Health> {
   readonly #platform: Platform;
   readonly #aeronDirectoryName: string;
@@ -72,7 +75,7 @@ export class HealthReader<State extends Health = Health> {
     return `${[...own, ...this.#resourceLines(), ...lines].join('\n')}\n`;
   }
 
-  /** The next `read` maps the file again. */
+  /** Unmaps the file. The next `read` maps it again. */
   close(): void {
     this.#cnc?.close();
     this.#file?.close();
@@ -80,7 +83,7 @@ export class HealthReader<State extends Health = Health> {
     this.#file = undefined;
   }
 
-  /** What runs out, so that alerts need no second exporter. */
+  /** Metrics of the resources that can run out, such as disk space, so that alerts on them need no second exporter. */
   #resourceLines(): string[] {
     const { files } = this.#platform;
     const leastFree = (paths: readonly string[]): number | undefined => {
@@ -107,7 +110,7 @@ export class HealthReader<State extends Health = Health> {
       this.close();
       const { files } = this.#platform;
       const path = cncFilePath(this.#aeronDirectoryName);
-      // Opened first: if the file is replaced in between, the next request notices that.
+      // Open the file before mapping it. If it is replaced between the two steps, the next request then notices that.
       this.#file = files.kind(path) === 'file' ? files.open(path, 'read') : undefined;
       this.#cnc = mapCncFile(this.#platform, path);
     }
@@ -132,10 +135,13 @@ interface Collected {
   readonly values: readonly Value[];
 }
 
-/** These labels name a part of the process, and no stream or client. */
+/** The labels that are safe to publish, because they name a part of the process rather than a stream or a client. */
 const PUBLIC_LABELS = ['archive_id', 'agent'];
 
-/** Those of single streams are left out: they are many, and would show the addresses of clients. */
+/**
+ * Collects the driver's metrics, except those of individual streams. There are many of those, and they would reveal the
+ * addresses of clients.
+ */
 function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
   const metrics: { get(): Promise<Collected> }[] = [];
   const filter = ({ labels, typeId }: CounterSample): boolean =>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so a connection gets one
- * answer and a bounded amount of work, and a new one always finds room. Node's HTTP server would parse every request of
- * a pipeline. See ADR 225.
+ * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so each connection gets
+ * one answer and a bounded amount of work, and a new connection is always accepted. Node's HTTP server is not used,
+ * because it would parse every pipelined request. See ADR 225.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -26,16 +26,23 @@ const STATUS = {
 const TEXT = 'text/plain';
 
 export const MAX_CONNECTIONS = 256;
-/** For the whole exchange, however slowly the peer sends or reads. */
+/** The time limit for a whole connection, however slowly the peer sends or reads. */
 const CONNECTION_LIFE_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
-/** A request that comes byte by byte must not cost more than one that comes at once. */
+/** The most reads for one request, so that a request sent byte by byte costs no more than a request sent at once. */
 const MAX_READ_COUNT = 32;
-/** The kernel keeps so many new connections, if `somaxconn` allows it. A full queue would drop that of a probe. */
+/**
+ * How many new connections the kernel queues, if `somaxconn` allows it. It is large, because a full queue would drop
+ * the connection of a probe.
+ */
 const BACKLOG = 4096;
-/** Reading the health walks over all counters, so probes that come together share one reading. */
+/**
+ * How long one reading of the health is reused. A reading scans all counters, so probes that arrive together share it.
+ */
 const HEALTH_LIFE_MS = 10;
-/** After the metrics were made, the next ones wait for so many times as long as that took. */
+/**
+ * After collecting the metrics, the server pauses for this multiple of the time taken before it collects them again.
+ */
 const METRICS_PAUSE_FACTOR = 10;
 const MAX_METRICS_PAUSE_MS = 1000;
 
@@ -55,7 +62,10 @@ interface Answer {
   readonly body: Buffer;
 }
 
-/** It never keeps the process alive. @throws ConfigurationError if the endpoint is invalid or can't be bound. */
+/**
+ * Starts the health server, which never keeps the process alive.
+ * @throws ConfigurationError if the endpoint is invalid or can't be bound.
+ */
 export async function serveHealth(endpoint: string, source: HealthSource): Promise<HealthServer> {
   const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
   if (host === undefined) {
@@ -92,7 +102,7 @@ export async function serveHealth(endpoint: string, source: HealthSource): Promi
   };
 }
 
-/** Nothing is read after the head. A peer that exceeds a limit gets no answer. */
+/** Reads the head of an HTTP request, and nothing after it. A peer that exceeds a limit gets no answer. */
 function readHead(socket: Socket, onHead: (head: string) => void): void {
   let head = '';
   let readCount = 0;
@@ -109,9 +119,9 @@ function readHead(socket: Socket, onHead: (head: string) => void): void {
   socket.on('data', onData).on('end', onEnd);
 }
 
-/** When it is full, the address with the most connections loses its oldest one. */
+/** The open connections. At `MAX_CONNECTIONS`, the address with the most connections loses its oldest one. */
 class Connections {
-  /** The oldest first. */
+  /** The connections of each remote address, oldest first. */
   readonly #byAddress = new Map<string, Set<Socket>>();
   #count = 0;
 
@@ -126,7 +136,7 @@ class Connections {
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
     this.#count++;
     const timer = setTimeout(() => socket.destroy(), CONNECTION_LIFE_MS).unref();
-    // An error of a connection is the peer's matter, and a stranger must not fill the log.
+    // Ignore connection errors. They concern only the peer, and logging them would let a stranger fill the log.
     socket.unref().on('error', () => undefined);
     socket.on('close', () => {
       clearTimeout(timer);
@@ -152,12 +162,15 @@ class Connections {
   }
 }
 
-/** Bounds the work for the answers, however many ask. */
+/** Produces the answers, with a bounded amount of work however many requests arrive. */
 class Answers {
   readonly #source: HealthSource;
   #health: Health | undefined;
   #healthEndMs = 0;
-  /** Those who wait for the next metrics. So nobody gets values from before the request. */
+  /**
+   * The connections that wait for the next collection of metrics. Waiting ensures that no request gets values that were
+   * collected before it arrived.
+   */
   readonly #scrapers = new Map<Socket, (answer: Answer) => void>();
   #timer: NodeJS.Timeout | undefined;
   #nextMetricsMs = 0;

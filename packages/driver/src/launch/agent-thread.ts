@@ -41,7 +41,7 @@ export interface SharedThreadData {
 /** The data that one thread is started with. */
 export interface AgentThreadData extends SharedThreadData {
   readonly thread: DriverThread;
-  /** In the order of their duty cycles. */
+  /** The agents of the thread, in the order in which their duty cycles run. */
   readonly roles: readonly AgentRole[];
 }
 
@@ -59,7 +59,7 @@ const NATIVE: ThreadRow = {
   newName: 'aeron-md-nra',
 };
 
-/** In the order in which the threads are closed. */
+/** The agent threads of each threading mode, in the order in which they are closed. */
 const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRow[]>> = {
   DEDICATED: [
     { thread: 'sender', roles: ['sender'], classicName: 'sender', newName: 'aeron-md-snd' },
@@ -135,7 +135,7 @@ export function startThreadAgents(
     platform,
     'owner',
   );
-  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
+  // Unmap explicitly. A mapping outlives its thread, and would keep the shared memory in use until the process ends.
   const unmap = (): void => {
     resources.wakeFile?.close();
     cnc.close();

@@ -70,7 +70,8 @@ export class AssembledDriver {
   #isClosed = false;
 
   /**
-   * Clients wait until `open`. The directory must exist and be empty: see prepare-directory.ts.
+   * Creates the driver's files and the agent of this thread. Clients can't connect until `open` is called. The
+   * directory must exist and be empty: see prepare-directory.ts.
    *
    * @param createAgent creates the agent of this thread.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING.
@@ -142,7 +143,7 @@ export class AssembledDriver {
     return threadIdleStrategy(thread, config, systemCounters.get('CONTROLLABLE_IDLE_STRATEGY'));
   }
 
-  /** Releases the files. Replaces `open` if an agent could not be started. */
+  /** Releases the files. Call it instead of `open` if an agent could not be started. */
   discard(): void {
     this.#isClosed = true;
     this.#errorHandler.close();
@@ -176,7 +177,7 @@ function createSharedAgent(resources: DriverResources): Agent {
 
 interface DriverFiles {
   readonly cnc: CncFile;
-  /** Tells whether the file still has its name. */
+  /** An open handle of the CnC file, used to detect that the file has been deleted. */
   readonly openCnc: OpenFile;
   readonly lossReport: MappedFile;
   readonly wakeFile: WakeFile | undefined;
@@ -225,7 +226,7 @@ function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverCon
 // Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run
 // their duty cycles, and close, in the order given here.
 
-/** The agents beside the conductor. */
+/** The agents other than the conductor. */
 export type AgentRole = 'sender' | 'receiver' | 'native';
 
 /** Agents that share one thread with the conductor. @source aeron-driver/MediaDriver */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a driver waits for before an orderly close: that its receivers have what was published, and that its own
- * subscribers have read it. It looks at the driver's files from outside, so it works in every threading mode. See
- * ADR 176.
+ * Before an orderly close, a driver waits until its receivers have received, and its own subscribers have read, what
+ * was published. This code inspects the driver's files from outside, so it works in every threading mode. See ADR 176.
  */
 import {
   cncFilePath,
@@ -87,7 +86,7 @@ function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
     try {
       log = LogBuffers.map(mapper, `${directory}/${name}`);
     } catch {
-      continue; // the driver is creating or deleting it, so it has nothing to deliver
+      continue; // the driver is creating or deleting this log, so there is nothing to deliver
     }
     const receipts = new Receipts(log.metadata);
     if (receipts.isDeliveredAtClose && !isPublicationRevoked(log.metadata)) {
@@ -121,7 +120,8 @@ function lateStreams(streams: readonly Stream[], counters: CountersReader): Map<
     if (unreadLength > 0) {
       late.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
     } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
-      // A stream can end during the wait. The sender then clears `isDeliveredAtClose`, and answers no request.
+      // `isDeliveredAtClose` is checked again, because a stream can end during the wait. The sender then clears that
+      // flag, and answers no more requests for receipts.
       late.set(stream, 'a receiver has not confirmed the end of a stream');
     }
   }

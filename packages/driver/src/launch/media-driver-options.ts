@@ -28,8 +28,8 @@ import { driverThreadModule } from './driver-thread-module.ts';
 /** The options that are code, not data. */
 export interface DriverDependencies {
   /**
-   * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. By
-   * default, only those about keys are printed.
+   * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log.
+   * The default handler prints only errors about security keys.
    */
   readonly errorHandler?: ErrorHandler;
   /** Called when a client has requested termination and is allowed to. By default the driver closes. */
@@ -47,9 +47,11 @@ export interface DriverDependencies {
   /** Receives texts for users. By default they are written to standard output and standard error. */
   readonly notice?: (stream: NoticeStream, text: string) => void;
   /**
-   * Runs the driver in the calling thread instead of a new one, or only its conductor if the other agents have their
-   * own threads. A `guest` never blocks the event loop. An `owner` blocks it for some milliseconds at a time, and uses
-   * less CPU when idle. For processes that do little else.
+   * Runs the driver in the calling thread instead of a new one. If the other agents have their own threads, only the
+   * conductor runs in the calling thread. This option is for processes that do little else.
+   *
+   * With `guest`, the driver never blocks the event loop. With `owner`, it blocks the event loop for some milliseconds
+   * at a time, and uses less CPU when idle.
    */
   readonly callingThread?: ThreadUse;
   /** Settings from a properties file. Options and the environment have priority. */
@@ -83,7 +85,7 @@ export type MediaDriverOptions = DriverOptions & DriverDependencies;
 /** The resolved options. */
 export interface LaunchPlan {
   readonly config: DriverConfig;
-  /** Settings that were adjusted or skipped. */
+  /** Warnings about settings that were adjusted or skipped. */
   readonly warnings: readonly string[];
   readonly platform: Platform;
   readonly dependencies: DriverDependencies;
@@ -117,7 +119,11 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
 const BUNDLED =
   'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
 
-/** @throws ConfigurationError if the settings ask for several threads, and there can't be any. */
+/**
+ * Whether the driver must run in the caller's event loop, because a bundle lacks the module of the driver's thread.
+ *
+ * @throws ConfigurationError if that module is missing, and the settings ask for several threads.
+ */
 function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
   const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
   if (!needsThread || isModulePresent(driverThreadModule())) {
@@ -135,7 +141,7 @@ function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies
   return nodePlatform(isHost ? guestPlatformOptions(config) : platformOptions(config));
 }
 
-/** Refuses options that are code if they are for another thread, because code can't be sent there. */
+/** Refuses options that are code if another thread would need them, because code can't be sent to a thread. */
 function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies): void {
   const { threadingMode } = config;
   const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
@@ -151,14 +157,15 @@ function refuseUnusable(config: DriverConfig, dependencies: DriverDependencies):
   }
 }
 
-/** @param close closes the driver: the default for termination requests. */
+/** @param close closes the driver. By default, a termination request calls it. */
 export function hooksOf(
   { config, dependencies }: LaunchPlan,
   diagnostics: DriverDiagnostics,
   close: () => void,
 ): DriverHooks {
   const { notice = printNotice, onTerminationRequested = close } = dependencies;
-  // Nobody reads the error log before something fails. A revocation that has no effect never shows in that way.
+  // By default, print security errors. People read the error log only after something has failed, and a key revocation
+  // that did not take effect causes no visible failure.
   const { errorHandler = (error) => isAeronError(error, 'SECURITY') && notice('stderr', error.message) } = dependencies;
   return {
     onError: (error) => {

@@ -76,7 +76,8 @@ export class MediaDriver implements AsyncDisposable {
     checkKeyFiles(plan.platform.files, plan.config);
     const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
     const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
-    // Only after all settings were checked: invalid settings must neither delete a directory nor create one.
+    // Prepare the directory only after all settings were checked, so that invalid settings neither delete nor create
+    // one.
     const directory = await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
     const { platform, config } = plan;
     const setup = { platform, config, hooks, socketBufferLimits, suppliers };
@@ -94,9 +95,9 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes or
-   * the program exits, unless options, environment or properties set a directory. After a signal, the next driver that
-   * starts deletes it.
+   * Launches a driver for this application only. Unless the options, the environment or the properties set a directory,
+   * the driver gets a directory of its own, which is deleted when the driver closes or the program exits. If a signal
+   * kills the process, the next driver that starts deletes the directory.
    *
    * @throws AeronError as `launch`.
    */
@@ -167,15 +168,17 @@ export class MediaDriver implements AsyncDisposable {
    * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so.
    * Idempotent.
    *
-   * First it waits up to `closeTimeoutNs` until receivers have, and its own subscribers have read, what was published.
-   * The error handler gets NOT_DELIVERED for each stream that is left.
+   * First it waits up to `closeTimeoutNs` until everything published has reached the receivers, and has been read by
+   * the driver's own subscribers. The error handler gets NOT_DELIVERED for each stream that is still undelivered then.
    */
   close(): Promise<void> {
     const { server, invoker } = this.#running;
     return invoker === undefined ? this.deliver().then(() => server.close()) : server.close();
   }
 
-  /** @internal The wait of `close`. It happens once, and never rejects. */
+  /**
+   * @internal Waits for published data to be delivered, as `close` does first. It waits only once, and never rejects.
+   */
   deliver(): Promise<void> {
     const { platform, config, hooks } = this.#setup;
     if (this.#isClosed || this.#running.invoker !== undefined || config.closeTimeoutNs === 0) {
@@ -220,7 +223,7 @@ async function startIn(
       cancelOnExit();
       directory.release(hasStarted);
     } catch (error) {
-      // Windows keeps a file while a client maps it. The driver has ended all the same.
+      // Windows can't delete a file while a client maps it. The driver has still ended, so this is only a warning.
       const details = `aeron.dir=${setup.config.aeronDirectoryName}`;
       setup.hooks.notice('stderr', `WARNING: can't delete: ${details}: ${toError(error).message}`);
     }
@@ -228,7 +231,7 @@ async function startIn(
   const cancelOnExit = setup.platform.host.onExit(() => release(true));
   try {
     const running = await startDriver(setup, callingThread);
-    // The first reaction to `closed`, so it runs before those of the application.
+    // This is the first handler attached to `closed`, so it runs before the application's handlers.
     const onEnd = (): void => release(true);
     running.server.closed.then(onEnd, onEnd);
     return running;

@@ -94,7 +94,8 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
   try {
     cleanUpCrashedDriver(platform, config, failure);
   } catch (error) {
-    hooks.notice('stderr', `WARNING: ${toError(error).message}`); // the driver's failure is reported, not this one
+    // only a warning, because the error to report is the driver's failure
+    hooks.notice('stderr', `WARNING: ${toError(error).message}`);
   }
 }
 

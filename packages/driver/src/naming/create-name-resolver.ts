@@ -89,7 +89,9 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
   readonly #times: LookupTimes;
   readonly #events: DriverEvents;
 
-  /** @param delegate is polled and closed with this one if it supports that. */
+  /**
+   * @param delegate the resolver to measure. It is polled and closed together with this one, if it has those methods.
+   */
   constructor(
     delegate: NameResolver & Partial<NameResolverAgent>,
     clock: Clock,
@@ -119,7 +121,9 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
     }
   }
 
-  /** Measures until the result is polled, because a client waits that long. */
+  /**
+   * Resolves a host name, and measures the time until the result is polled, because that is how long a client waits.
+   */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution {
     const startNs = this.#clock.nanoTime();
     const resolution = this.#delegate.resolve(host, parameter, isReResolution);

@@ -73,7 +73,9 @@ export class DriverNameResolver implements NameResolverAgent {
     return this.#dependencies.hosts.lookup(name, parameter, isReLookup);
   }
 
-  /** Names of other drivers have precedence, then the own name, then the names of hosts. */
+  /**
+   * Looks for the name among the other drivers first, then compares it with this driver's name, then tries host names.
+   */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution {
     const entry = this.#cache.lookup(host, IPV4_ADDRESS_LENGTH) ?? this.#cache.lookup(host, IPV6_ADDRESS_LENGTH);
     if (entry !== undefined) {
@@ -138,7 +140,10 @@ export class DriverNameResolver implements NameResolverAgent {
     return count;
   }
 
-  /** Then the own name is sent as soon as a neighbor has an address, not at the next interval. */
+  /**
+   * Whether no neighbor has an address yet. Until one has, sending this driver's name is postponed, so that it goes out
+   * as soon as an address is known rather than at the next interval.
+   */
   #isWaitingForFirstNeighbor(): boolean {
     return this.#neighbors.size === 0 && this.#bootstrap.every(({ address }) => address === undefined);
   }
@@ -199,8 +204,8 @@ export class DriverNameResolver implements NameResolverAgent {
 
   #onEntry(entry: ResolutionEntry, sourceAddress: string, nowNs: number): void {
     const { isSelf, hostName: name, udpPort: port } = entry;
-    // The own name can return from any address of this machine, but always with the same port. Otherwise it is another
-    // driver's name.
+    // Ignore this driver's own name when it comes back. It can come with any address of this machine, but always with
+    // this driver's UDP port. The same name with a different port belongs to another driver.
     if (name === this.#config.resolverName && port === this.#localAddress().port) {
       return;
     }
@@ -223,8 +228,8 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   /**
-   * A driver that is bound to the wildcard address does not know its own one. Then the source address of the packet is
-   * used.
+   * Returns the address of the driver that an entry describes. A driver that is bound to the wildcard address does not
+   * know its own address, so the source address of its packet is used instead.
    */
   #addressOf(
     { isSelf, address: bytes, udpPort: port }: ResolutionEntry,
@@ -248,8 +253,8 @@ function resolvedAddress(bytes: Uint8Array): ResolvedAddress {
   return { family: isIpv4 ? 'IPv4' : 'IPv6', address: formatIpAddress(bytes) };
 }
 
-// A driver to contact first. Its name is in the settings. It is resolved at start, and again while the driver is
-// silent.
+// A driver to contact first, whose host name is in the settings. The name is resolved at start, and again whenever that
+// driver is silent.
 
 class BootstrapNeighbor {
   /** `host:port`, from the settings. */
@@ -295,9 +300,10 @@ class BootstrapNeighbor {
   }
 }
 
-// The drivers with which this one exchanges names. Limited, because any host can send names. Native-resource agent.
+// The drivers with which this driver exchanges names. Their number is limited, because any host can send names. Runs in
+// the native-resource agent.
 
-/** Each neighbor gets all known names every few seconds. */
+/** The most neighbors in the table. Each one costs traffic, because it gets all known names every few seconds. */
 export const MAX_NEIGHBORS = 256;
 
 interface Neighbor {
@@ -330,9 +336,10 @@ export class NeighborTable {
   }
 
   /**
-   * Call this for each received name.
+   * Records activity of a neighbor. Call this for each received name.
    *
-   * @param isSelf whether the driver sent its own name. Names from other drivers do not keep it in the table.
+   * @param isSelf whether the neighbor sent its own name. A name that another driver has forwarded does not renew the
+   * neighbor's timeout.
    * @returns false if the table is full.
    */
   onActivity(address: SocketAddress, isSelf: boolean, timeOfLastActivityNs: number): boolean {
@@ -373,7 +380,7 @@ function keyOf({ address, port }: SocketAddress): string {
 // The names and addresses of other drivers. The number of entries is limited, because any host can send names. A full
 // cache ignores new names, so that an attacker can't displace known ones. Native-resource agent.
 
-/** A name with an IPv4 and an IPv6 address counts twice. */
+/** The most entries in the cache. A name with an IPv4 and an IPv6 address counts twice. */
 export const MAX_CACHE_ENTRIES = 1024;
 
 export interface CacheEntry {
@@ -381,7 +388,7 @@ export interface CacheEntry {
   /** 4 or 16 bytes. */
   readonly address: Uint8Array;
   readonly port: number;
-  /** When the driver last sent its own name, also if other drivers forwarded it. */
+  /** When the named driver last sent its own name. This also holds for a name that other drivers have forwarded. */
   readonly timeOfLastActivityNs: number;
 }
 

@@ -127,11 +127,11 @@ export class ResolverCounters {
   }
 
   onInvalidPacket(): void {
-    this.#invalidPackets.increment(); // several threads write it
+    this.#invalidPackets.increment(); // atomic, because several threads write this counter
   }
 
   onShortSend(): void {
-    this.#shortSends.increment(); // several threads write it
+    this.#shortSends.increment(); // atomic, because several threads write this counter
   }
 }
 

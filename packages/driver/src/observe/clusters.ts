@@ -3,11 +3,17 @@
 import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
 import { countText, durationText } from './wording.ts';
 
-/** A program that restarts is back sooner. */
+/**
+ * A consumer without an instance counts as stuck once a message is overdue by this long. A program that merely restarts
+ * is back sooner.
+ */
 const ABANDONED_MS = 10_000;
-/** Twice the default deadline of a handler. */
+/**
+ * A running consumer that finishes nothing counts as stuck once a message is overdue by this long. It is twice the
+ * default deadline of a handler.
+ */
 const STUCK_MS = 60_000;
-/** As in the alert AeronConsumerBehind. */
+/** A consumer counts as behind once a message is overdue by this long, as in the alert AeronConsumerBehind. */
 const BEHIND_MS = 300_000;
 
 export interface ClusterNode {
@@ -16,16 +22,21 @@ export interface ClusterNode {
 }
 
 export interface Cluster {
-  /** It has no blanks, and stays the same while members come and go. */
+  /** Identifies the cluster. It contains no spaces, and stays the same while members come and go. */
   readonly key: string;
   readonly nodes: readonly ClusterNode[];
-  /** The running member that knows most. All members have the same topics, so it need not be the leader. */
+  /**
+   * The running member with the latest leadership term, from which the topics are read. All members have the same
+   * topics, so it need not be the leader.
+   */
   readonly witness: ClusterNode | undefined;
 }
 
 /**
- * Most clusters have the cluster id 0, so the incarnation id tells them apart. Java members have none.
- * If two of those have the same member id, nothing says which belong together, and each is shown alone.
+ * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id tells them apart.
+ *
+ * Java members have no incarnation id. If two Java members have the same member id, it is unknown which members belong
+ * together, and each is shown alone.
  */
 export function clustersOf(drivers: readonly DriverState[]): Cluster[] {
   const all = drivers.flatMap((driver) => driver.members.map((member) => ({ driver, member })));
@@ -59,7 +70,7 @@ export function clusterText(key: string): string {
 }
 
 export interface ConsumerStanding {
-  /** A planned wait is never worse than `waiting`. */
+  /** Messages that wait on purpose, for a retry or a delay, never make the state worse than `waiting`. */
   readonly state: 'stuck' | 'behind' | 'waiting' | 'working' | 'up to date';
   readonly reason: string;
 }

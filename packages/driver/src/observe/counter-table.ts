@@ -19,7 +19,9 @@ export interface CounterType {
   readonly typeId: number;
 }
 
-/** Decodes only what is asked for, because a driver can have tens of thousands of counters. */
+/**
+ * One counter of a copy. It decodes its fields only on demand, because a driver can have tens of thousands of counters.
+ */
 export class CopiedCounter {
   readonly id: number;
   readonly typeId: number;
@@ -101,7 +103,7 @@ export class CounterTable {
         COUNTER_METADATA_LENGTH,
       );
       values.putBytes(id * COUNTER_LENGTH, mapped.valuesBuffer, id * COUNTER_LENGTH, COUNTER_LENGTH);
-      // A copy of bytes may see half of a change.
+      // Read the value again as one word, because the byte copy may have caught it halfway through a change.
       values.putBigInt64(id * COUNTER_LENGTH, mapped.getCounterValueBigInt(id));
       return true;
     };

@@ -41,7 +41,7 @@ export class DriverObserver {
     this.#directory = directory;
   }
 
-  /** Never throws: a failure is part of the state. */
+  /** Reads the driver's current state. It never throws: a failure gives a state with the status `unreadable`. */
   sample(marks: readonly Mark[]): DriverState {
     try {
       return withFile(this.#platform.files, cncFilePath(this.#directory), (file) => this.#read(file, marks));

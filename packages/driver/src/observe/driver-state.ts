@@ -12,14 +12,14 @@ export interface Reading {
 }
 
 export interface Count extends Reading {
-  /** Growth since the count last stood still for 30 s. */
+  /** How much the count has grown since it last stayed unchanged for 30 s. */
   readonly recent: number;
 }
 
 export interface ClientState {
   readonly id: number;
   readonly name: string;
-  /** Java and C clients do not publish it. */
+  /** The process id. Null for Java and C clients, which do not publish it. */
   readonly pid: number | null;
 }
 
@@ -40,7 +40,7 @@ export interface StreamState {
   readonly streamId: number;
   readonly sessionId: number;
   readonly channel: string;
-  /** Published, or received without gaps. */
+  /** The position up to which the stream was published or, for an image, received without gaps. */
   readonly position: Reading;
   readonly naks: Count;
   /** Memory that its log holds. Null if the driver does not tell, as with the Java and C drivers. */
@@ -85,22 +85,22 @@ export interface RecordingState {
   readonly id: number;
   readonly streamId: number;
   readonly channel: string;
-  /** Null without the catalog. */
+  /** The recording's length. Null if the catalog could not be read. */
   readonly bytes: number | null;
-  /** Null once it has stopped. */
+  /** The recording's current position. Null once the recording has stopped. */
   readonly recorded: Reading | null;
 }
 
 export interface ArchiveState {
   readonly id: string;
-  /** Null, like the two sizes, if its mark file was not found. */
+  /** Null if the archive's mark file was not found. `freeBytes` and `recordedBytes` are then null too. */
   readonly directory: string | null;
   readonly freeBytes: number | null;
   readonly recordedBytes: number | null;
   readonly written: Reading;
   readonly read: Reading;
   readonly sessionCount: number;
-  /** The active ones, then the latest of the others. */
+  /** The active recordings, followed by the latest stopped recordings. */
   readonly recordings: readonly RecordingState[];
   /** Ids of the publications that carry replays. */
   readonly replayIds: readonly number[];
@@ -121,15 +121,15 @@ export interface MemberState {
   readonly commit: Reading;
   /** Null while the member records no log. */
   readonly appendPosition: number | null;
-  /** For how long appended entries have waited at the same commit position. */
+  /** For how long the commit position has stood still while appended entries were waiting to be committed. */
   readonly uncommittedMs: number;
   /** Why the member says that it is not ready. */
   readonly problems: readonly string[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
-  /** The named consumers of the topics and events of its typed service that are furthest behind. */
+  /** The named consumers that are furthest behind, among those that read the topics and events of the typed service. */
   readonly consumers: readonly ConsumerState[];
-  /** The largest ones. */
+  /** The largest topics. */
   readonly topics: readonly TopicState[];
 }
 
@@ -144,7 +144,7 @@ export interface ConsumerState {
   readonly name: string;
   readonly lagMessages: number;
   readonly lagMs: number;
-  /** For how long a message has been due, without planned waits. */
+  /** For how long a message has been due. Intended waits, such as delays and retries, do not count. */
   readonly overdueMs: number;
   /** For how long it has had messages, and finished none. */
   readonly idleMs: number;
@@ -157,7 +157,7 @@ export interface ConsumerState {
 }
 
 export interface DriverState {
-  /** Unique among the drivers that are shown together. Tells nothing about the machine. */
+  /** An id that is unique among the drivers that are shown together. It reveals nothing about the machine. */
   readonly id: string;
   /** Empty for this machine. */
   readonly machine: string;
@@ -167,9 +167,9 @@ export interface DriverState {
   readonly problem: string;
   readonly pid: number;
   readonly version: string;
-  /** On the file system of its directory. */
+  /** The free space on the file system that holds the driver's directory. */
   readonly freeBytes: number | null;
-  /** System counters, by the names of their table. */
+  /** The system counters, keyed by their names in the table of system counters. */
   readonly counters: Readonly<Record<string, Count>>;
   readonly publications: readonly PublicationState[];
   readonly images: readonly ImageState[];
@@ -185,13 +185,13 @@ export interface DriverState {
 export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** A condition must last this long. Shorter ones are part of normal operation. */
+/** A condition is reported only after it has lasted this long. Shorter ones are part of normal operation. */
 export const LASTING_MS = 2000;
 /** An event is reported for this long. */
 export const RECENT_MS = 30_000;
 
 export interface Diagnosis {
-  /** Stable, for programs. */
+  /** A stable identifier of the problem, for programs to match on. */
   readonly code: string;
   readonly severity: Severity;
   readonly text: string;

@@ -15,7 +15,10 @@ import {
 import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './flows.ts';
 import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
 
-/** @returns the most urgent finding first. Among equals, consumers lead, because users wait for them. */
+/**
+ * @returns the findings, most urgent first. Within one severity, findings about consumers come first, because users are
+ * waiting for those consumers.
+ */
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
   return [
     ...clustersOf(drivers).flatMap(({ key, witness }) =>
@@ -33,7 +36,9 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
 
 // What is wrong with a driver, or with an archive or a cluster member that uses it.
 
-/** The log of one IPC publication with the default term length. */
+/**
+ * Less free memory than this gives a warning. It is the log size of one IPC publication with the default term length.
+ */
 const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
 const LOW_DISK_BYTES = 1024 ** 3;
 const DISK_FULL_SOON_MS = 600_000;
@@ -109,7 +114,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
   }
   for (const { source, text, advice } of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
     if (parseLongDatagramsWarning(text) !== undefined) {
-      continue; // it is reported with its stream
+      continue; // this warning is reported with its stream instead
     }
     const headline = text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '');
     yield { code: 'ERROR_LOGGED', severity: 'warning', text: `The ${source} has logged: ${headline}`, advice };
@@ -159,7 +164,10 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
 
 // What is wrong with one stream.
 
-/** Programs often leave a few replies unread until they need them. */
+/**
+ * A stalled subscriber with a smaller backlog gets only a notice, because programs often leave a few replies unread
+ * until they need them.
+ */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
 const POLL_ADVICE =
   'Check that it still polls, or subscribe with tether=false. If it polls, a publisher has not committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
@@ -201,8 +209,8 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
 }
 
 /**
- * Either driver may have found it. The stream must still be asking for lost data, because the path may be repaired by
- * now.
+ * Diagnoses a network path that drops long datagrams, from a warning in the error log of the sending or the receiving
+ * driver. It applies only while the stream still asks for lost data, because the path may have been repaired since.
  */
 function longDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
   const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);

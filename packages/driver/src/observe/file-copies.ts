@@ -5,7 +5,7 @@
  */
 import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
 
-/** No table has this many zeros in a row before its end. */
+/** This many zeros in a row mark the end of a table's used part, which never contains such a run. */
 const PROBE_LENGTH = 1024;
 const FIRST_GUESS = 8 * PROBE_LENGTH;
 
@@ -37,7 +37,10 @@ export function copyUsed(file: OpenFile, offset: number, maxLength: number): Ato
   return copyRange(file, offset, Math.min(length, maxLength));
 }
 
-/** For details that only add detail. Their files can be missing, corrupt, or closed to this user. */
+/**
+ * Runs `read`, and returns undefined if it throws. It is for optional information, whose files can be missing, corrupt,
+ * or not readable by this user.
+ */
 export function ifReadable<T>(read: () => T): T | undefined {
   try {
     return read();

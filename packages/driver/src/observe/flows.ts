@@ -15,7 +15,7 @@ export interface FlowReader {
 /** One session of a stream, from its publisher to all its subscribers. */
 export interface Flow {
   readonly key: string;
-  /** Of `source`. */
+  /** The driver that holds `source`. */
   readonly driver: DriverState;
   /** The publication, or the image if the publisher is on an unknown machine. */
   readonly source: StreamState;
@@ -24,7 +24,7 @@ export interface Flow {
   readonly readers: FlowReader[];
 }
 
-/** Leaves out drivers that do not run: their positions say nothing about the present. */
+/** Builds the flows of all running drivers. Stopped drivers are left out, because their positions are out of date. */
 export function flowsOf(drivers: readonly DriverState[]): Flow[] {
   const running = drivers.filter(({ status }) => status === 'running');
   const flows: Flow[] = [];
@@ -57,8 +57,9 @@ export function flowsOf(drivers: readonly DriverState[]): Flow[] {
 }
 
 /**
- * Session ids are random unless users choose them. The endpoint tells chosen ones apart, but the two sides can spell it
- * differently.
+ * Returns two keys for matching an image with its publication. The exact key includes the endpoint, because session ids
+ * that users choose, unlike random ones, can repeat. The loose key omits the endpoint, because the two sides can spell
+ * it differently.
  */
 function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;
@@ -66,9 +67,9 @@ function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string,
 }
 
 /**
- * Bytes that wait for the sender or for the slowest subscriber. It adds distances within each driver, and leaves out
- * what is in the network. Two drivers are sampled at different moments, so comparing their positions would invent a
- * backlog.
+ * The bytes that wait for the sender or for the slowest subscriber. It adds up the backlogs within each driver, and
+ * leaves out data in the network. Positions of different drivers are never compared: they are sampled at different
+ * moments, so the difference would show a backlog that does not exist.
  */
 export function backlogOf({ source, publication, readers }: Flow): number {
   const unsent = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
@@ -80,8 +81,8 @@ export function backlogOf({ source, publication, readers }: Flow): number {
 }
 
 /**
- * The subscriber that a back-pressured publisher waits for. Undefined if it waits for the network or for an unknown
- * machine.
+ * The subscriber that a back-pressured publisher waits for. Undefined if the publisher waits for the network or for an
+ * unknown machine.
  */
 export function bottleneckOf({ driver: sending, publication, readers }: Flow): FlowReader | undefined {
   if (publication === undefined || publication.backPressuredMs === 0) {
@@ -98,7 +99,7 @@ export function bottleneckOf({ driver: sending, publication, readers }: Flow): F
     const isComparable = driver === sending || sender.sent.rate === 0;
     return backlogBytes >= (isComparable ? sender.limit - consumed.value : USUAL_RECEIVER_WINDOW) / 2;
   });
-  // An untethered subscriber that was left behind has the lowest position, but blocks nobody.
+  // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nobody.
   return slowReaders.sort(
     ({ subscriber: a }, { subscriber: b }) =>
       Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,

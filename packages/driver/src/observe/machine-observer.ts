@@ -9,8 +9,8 @@ import { type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { type Mark, parentOf, readMark } from './read-marks.ts';
 
 /**
- * Searching all processes costs more than a sample. It waits for both limits, unless an archive or a member has
- * appeared.
+ * Searching all processes costs more than taking a sample. So a search is repeated only after both this many samples
+ * and `SEARCH_AFTER_MS` have passed, or when an archive or a member has appeared.
  */
 const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;
@@ -19,20 +19,26 @@ export class MachineObserver {
   readonly #platform: ObserverPlatform;
   readonly #roots: readonly string[];
   readonly #observers = new Map<string, DriverObserver>();
-  /** Kept as long as they exist, so that the error log of a crashed server stays visible. */
+  /**
+   * The Aeron files that processes had mapped. A file stays in the list as long as it exists, so that the error log of
+   * a crashed server stays visible.
+   */
   #mappedFiles: string[] = [];
   #nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
   #servers = '';
   #sampleCount = 0;
   #nextId = 1;
 
-  /** @param directories of drivers, archives or clusters, or directories above them. Empty: every running driver. */
+  /**
+   * @param directories the directories of drivers, archives or clusters, or their parent directories. If the list is
+   * empty, every running driver is observed.
+   */
   constructor(platform: ObserverPlatform, directories: readonly string[]) {
     this.#platform = platform;
     this.#roots = directories.map((directory) => this.#canonical(directory));
   }
 
-  /** Rates and durations refer to the earlier calls. */
+  /** Samples all drivers. Rates and durations are computed from the earlier calls. */
   sample(): DriverState[] {
     const { files, clock } = this.#platform;
     this.#searchProcesses();
@@ -84,7 +90,10 @@ export class MachineObserver {
     ];
   }
 
-  /** Ignores what drivers have left behind earlier. One that stops while it is observed stays. */
+  /**
+   * Returns the directories of the drivers to observe. Files left by drivers that stopped earlier are ignored, but a
+   * driver that stops while it is observed stays in the list.
+   */
   #foundDrivers(): string[] {
     const platform = this.#platform;
     const known = [...this.#observers.keys()].filter((directory) => this.#exists(cncFilePath(directory)));
@@ -134,7 +143,7 @@ function findMappedFiles(files: Files): string[] {
     });
 }
 
-/** Where drivers usually have their file. It need not exist. */
+/** The paths at which drivers usually have their CnC file. The files need not exist. */
 function usualCncFiles({ files, host }: ObserverPlatform): string[] {
   const { temporaryDirectory, environment } = host;
   return [

@@ -15,9 +15,9 @@ import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
 import { channelParameter } from './wording.ts';
 
-/** Of the catalog, and of each of its entries. */
+/** The length of the catalog's header, and also of the header of each catalog entry. */
 const CATALOG_PREFIX_LENGTH = 32;
-/** About 60,000 recordings. */
+/** The most bytes of a catalog that are read, which is enough for about 60,000 recordings. */
 const CATALOG_LENGTH_MAX = 16 * 1024 * 1024;
 const LATEST_RECORDINGS = 50;
 
@@ -41,7 +41,7 @@ export function readArchives(sample: Sample, files: Files, publications: readonl
         directory === undefined
           ? undefined
           : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
-      // A mark file can lie apart from its archive, on another disk.
+      // A mark file can be on another disk than its archive, so use its directory only if the catalog is there too.
       const home = catalog === undefined ? undefined : directory;
       const active = activeRecordings(sample, archiveId, catalog);
       const activeIds = new Set(active.map((recording) => recording.id));
@@ -69,13 +69,16 @@ export function readArchives(sample: Sample, files: Files, publications: readonl
     });
 }
 
-/** For an archive without counters of its totals. */
+/** Adds up readings. It is used for an archive that has no counters for its totals. */
 function sumOf(parts: readonly (Reading | null)[]): Reading {
   const sum = (field: keyof Reading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
   return { value: sum('value'), rate: sum('rate') };
 }
 
-/** Replays have no counters of their own. Among the publications of an archive, only they start at a given position. */
+/**
+ * Whether a publication carries a replay. Replays have no counters of their own, but they are the only publications of
+ * an archive whose channel sets a start position.
+ */
 function isReplay({ client, channel }: PublicationState, archiveClientId: number): boolean {
   return client.id === archiveClientId && channelParameter(channel, 'init-term-id') !== undefined;
 }

@@ -9,7 +9,7 @@ import type { ObserverPlatform } from './read-cnc.ts';
 
 export type Clients = ReadonlyMap<number, ClientState>;
 
-/** @param known the result for the sample before. */
+/** @param known what this function returned for the previous sample. */
 export function readClients(platform: ObserverPlatform, table: CounterTable, known: Clients): Clients {
   return new Map(
     table.of(DRIVER_COUNTERS.CLIENT_HEARTBEAT).map((counter) => {
@@ -24,7 +24,7 @@ export function clientOf(clients: Clients, id: number): ClientState {
   return clients.get(id) ?? { id, name: '', pid: null };
 }
 
-/** @param thread as status/client-thread.ts stores it. */
+/** Finds the process of a client's thread. @param thread the thread's id, as encoded by status/client-thread.ts. */
 function processOf({ files, host }: ObserverPlatform, thread: bigint): number | null {
   if (thread === 0n || Number(BigInt.asUintN(32, thread >> 32n)) !== host.pidNamespace) {
     return null;

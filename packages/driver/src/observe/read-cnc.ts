@@ -28,7 +28,10 @@ import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
 
 export type ObserverPlatform = Pick<Platform, 'clock' | 'files' | 'host'>;
 
-/** As many as a driver has by default. Limits the memory that a corrupt file can ask for. */
+/**
+ * The most counters that are read, which is a driver's default capacity. It limits the memory that a corrupt file can
+ * make the observer allocate.
+ */
 const COUNTERS_MAX = 65_536;
 
 export interface CncHeader extends CncMetadata {

@@ -7,7 +7,7 @@ export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
 const LATEST_ERRORS = 50;
 const ERROR_TEXT_LENGTH = 4000;
 
-/** The first match counts. The patterns cover our texts and those of Java Aeron. */
+/** Advice by error text. The first matching pattern is used. The patterns cover our texts and those of Java Aeron. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\[SECURITY\].*aeron\.security\.\w+\.file=/, 'Correct the file. The driver reads it again every second.'],
   [/\[SECURITY\]/, 'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.'],

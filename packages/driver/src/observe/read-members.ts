@@ -19,7 +19,10 @@ import { channelParameter } from './wording.ts';
 
 type Streams = Pick<DriverState, 'publications' | 'images'>;
 
-/** Its label is a sample in the text format of Prometheus. See `typed/service/observer.ts` of the cluster. */
+/**
+ * The counter type of a service's metrics. The label of such a counter is a sample in the text format of Prometheus.
+ * See `typed/service/observer.ts` of the cluster.
+ */
 const SERVICE_METRIC = { typeId: 10_030 };
 const TOPIC_LABEL = /^topic_messages_total(\{topic="([ -~]*)"\})$/;
 const LAG_LABEL = /^consumer_lag_messages(\{topic="([ -~]*)",consumer="([ -~]*)"\})$/;
@@ -68,7 +71,8 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
 }
 
 function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
-  // Several clusters can share a driver. The counters of a service belong to the same client as its metrics.
+  // Several clusters can share a driver. The metrics of this cluster are those that belong to the same client as the
+  // counters of its services.
   const services = table.of(MEMBER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
   const owners = new Set(services.map(({ ownerId }) => ownerId));
   const metrics = table.of(SERVICE_METRIC).filter(({ ownerId }) => owners.has(ownerId));
@@ -82,7 +86,7 @@ function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberSt
     const [, labels, topic = '', name = ''] = LAG_LABEL.exec(label) ?? [];
     const metric = (measure: string): number | undefined => values.get(`consumer_${measure}${labels}`);
     const instanceCount = metric('instances');
-    // The counters of a new consumer appear one by one.
+    // Skip a new consumer whose counters are not all there yet. They appear one by one.
     if (labels === undefined || instanceCount === undefined) {
       return [];
     }
@@ -104,7 +108,7 @@ function readTopics({ table, trends }: Sample, clusterId: number): Pick<MemberSt
   return { topics, consumers };
 }
 
-/** Without the mark file, the default name of the module's client tells it. */
+/** Takes the member id from the mark file, or else from the default client name of the consensus module. */
 function memberIdOf({ marks, clients }: Sample, clusterId: number, clientId: number): number | null {
   const named = /^consensus-module.*\D(\d{1,9})$/.exec(clientOf(clients, clientId).name)?.[1];
   return (
@@ -113,7 +117,10 @@ function memberIdOf({ marks, clients }: Sample, clusterId: number, clientId: num
   );
 }
 
-/** The position of the recording of the log that the module publishes or reads. */
+/**
+ * The position up to which the member has recorded the log. The recording is found through the log stream that the
+ * consensus module publishes or reads.
+ */
 function appendPositionOf({ table }: Sample, { publications, images }: Streams, clientId: number): number | null {
   const own = [
     ...publications.filter(({ client }) => client.id === clientId),

@@ -13,8 +13,8 @@ import { clientOf } from './read-clients.ts';
 import type { Sample } from './sample.ts';
 
 /**
- * A limit moves in steps, over UDP of more than a quarter of a window. So a full window can show this much room for a
- * moment.
+ * The window of a moving stream counts as full if at most this fraction of it is free. The publisher limit moves in
+ * steps, which over UDP exceed a quarter of a window, so a full window can briefly show this much room.
  */
 const MOVING_WINDOW_SLACK = 0.4;
 
@@ -90,7 +90,7 @@ export function readImages(sample: Sample, losses: readonly StreamLoss[]): Image
   });
 }
 
-/** Takes the channel from a label, which has more room for it than a key. */
+/** Takes the channel from a counter's label, which has more room for the channel than the counter's key has. */
 export function channelIn(label: string): string {
   return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
 }
@@ -131,7 +131,7 @@ function byRegistration({ table }: Sample, type: CounterType): Map<number, Copie
   );
 }
 
-/** By the registration id of the publication or image that they read. */
+/** Groups the subscribers' position counters by the registration id of the publication or image that they read. */
 function subscribersBySource({ table }: Sample): Map<number, CopiedCounter[]> {
   const groups = new Map<number, CopiedCounter[]>();
   for (const counter of table.of(DRIVER_COUNTERS.SUBSCRIBER_POSITION)) {

@@ -6,8 +6,8 @@ import type { Mark } from './read-marks.ts';
 import type { Trends } from './trends.ts';
 
 /**
- * Archives, and members, of one driver. Each costs a pass over other counters, so a corrupt file must not have
- * thousands.
+ * The most archives, and the most members, that are read from one driver. Each costs a scan of other counters, so the
+ * limit protects against a corrupt file that lists thousands.
  */
 export const SERVERS_MAX = 32;
 

@@ -41,7 +41,9 @@ export function memberText({ memberId }: Pick<MemberState, 'memberId'>): string 
   return `Member ${memberId ?? '?'}`;
 }
 
-/** Tolerates what a URI parser would refuse: labels cut channels off. */
+/**
+ * Reads a parameter of a channel. It does not use the URI parser, because a counter's label may truncate the channel.
+ */
 export function channelParameter(channel: string, name: string): string | undefined {
   return channel
     .split(/[?|]/)

@@ -36,7 +36,10 @@ export type Image = DispatchedImage<ReceivedDatagram>;
 /** The actions that the dispatcher needs from its endpoint. */
 export interface DispatcherDependencies {
   readonly now: CycleTime;
-  /** Counts an unknown session for the source of the datagram. @returns false if that has begun too many. */
+  /**
+   * Counts an unknown session against the quota of the datagram's source.
+   * @returns false if that source has started too many sessions.
+   */
   admitSession(datagram: ReceivedDatagram): boolean;
   /** Requests a SETUP from the source of the datagram. */
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
@@ -183,7 +186,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Several datagrams as one packet. @returns false if they must come one by one. */
+  /** Inserts several consecutive datagrams as one packet. @returns false if the caller must pass them one by one. */
   onRun(datagram: ReceivedDatagram): boolean {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
@@ -219,7 +222,7 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Handles a round-trip measurement: returns a request of a publication, and passes a reply to its image. */
+  /** Handles a round-trip measurement. A request from a publication is answered, and a reply is passed to its image. */
   onRttMeasurement(datagram: ReceivedDatagram): void {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.getInt32(offset + RTT_MEASUREMENT_STREAM_ID_OFFSET));

@@ -11,7 +11,7 @@ import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 /** A time before any other. */
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
 
-/** For how long nothing must arrive from a sender's address before the image follows it to another one. */
+/** How long a sender's address must be silent before the image follows the sender to a new address. */
 const SENDER_SILENCE_NS = 1_000_000_000;
 
 /** The transports of an endpoint, by index. */
@@ -34,7 +34,7 @@ export class ImageConnection {
   /** End position of the stream, as received on this transport. */
   eosPosition: number;
   isEos: boolean;
-  /** Who has begun to send the stream on this transport. */
+  /** The identity of the peer that first sent the stream on this transport. */
   identity: Identity | undefined = undefined;
 
   constructor(controlAddress: SocketAddress, nowNs: number) {
@@ -51,9 +51,11 @@ export class ImageConnection {
   }
 
   /**
-   * Called for a heartbeat, a SETUP or data within the window. If these come from another address for some time, and
-   * nothing from the control address, the sender has moved, or a router in between has changed its address. Then
-   * feedback goes to the new address. As long as the sender is there, nobody else can take its place.
+   * Detects that the sender has a new address. Called for a heartbeat, a SETUP or data within the window.
+   *
+   * If such frames come from another address for some time, and nothing comes from the control address, then the sender
+   * has moved, or a router in between has changed its address. Feedback then goes to the new address. While the sender
+   * keeps sending from its old address, nobody else can take its place.
    *
    * @cold
    */
@@ -70,7 +72,7 @@ export class ImageConnection {
     }
   }
 
-  /** Called for a frame while `nextAddress` is set. */
+  /** Called for a frame while `nextAddress` is set. A frame from the control address cancels the change of address. */
   onOtherFrame(address: string, port: number): void {
     if (isFrom(this.controlAddress, address, port)) {
       this.nextAddress = undefined;
@@ -117,8 +119,8 @@ export class ImageConnections {
   }
 
   /**
-   * Whether the stream has ended on every transport. False while a transport has not carried it yet, because it still
-   * may.
+   * Whether the stream has ended on every transport. The result is false while any transport has not carried the stream
+   * yet, because data may still arrive there.
    */
   areAllEos(transports: TransportSlots): boolean {
     const count = Math.max(this.#connections.length, transports.transportCount);

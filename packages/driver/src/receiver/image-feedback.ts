@@ -26,16 +26,19 @@ import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts
 
 /** A deadline that has always passed. */
 const AT_ONCE_NS = -1;
-/** Time between two requests that an address shows that it receives. */
+/** The time between two probes, which ask the sender's address to prove that it receives our frames. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
- * While status messages only repeat themselves, their interval doubles up to this time for each image of the driver.
- * See ADR 206.
+ * While status messages do not change, their interval doubles. It grows up to this time multiplied by the number of the
+ * driver's images. See ADR 206.
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
-/** A setting that asks for short intervals keeps them within a factor of eight. */
+/**
+ * The interval grows to at most eight times the configured one, so a setting that asks for short intervals is
+ * respected.
+ */
 const MAX_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
@@ -61,16 +64,17 @@ export class ImageFeedback {
   #lastRttRequest: number;
   #nextProbeNs = AT_ONCE_NS;
   /**
-   * The time in the last request for a round-trip measurement. Only who has received that knows it to the nanosecond.
+   * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows it to the
+   * nanosecond, so echoing it proves that the address receives.
    */
   #probeTimestampNs = Number.NaN;
-  /** The same for the request before, because a round trip can take longer than the interval. */
+  /** The timestamp in the previous request. It is accepted too, because a round trip can exceed the probe interval. */
   #earlierProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
 
-  /** @param job of the image. */
+  /** @param job the image's job. */
   constructor(dependencies: ReceiverImageDependencies, job: Job) {
     this.#job = job;
     const { activeTermId, termOffset, termLength, initialTermId } = dependencies.spec;
@@ -128,8 +132,9 @@ export class ImageFeedback {
   }
 
   /**
-   * Sends a status message for what was received, consumed or not. Its window ends where that of the last one did, so
-   * flow control stays as it is. Only our senders ask for it: see sender/receipt-round.ts.
+   * Sends a receipt: a status message whose position covers all that was received, whether or not it was consumed. The
+   * window ends at the same position as in the last status message, so flow control is unaffected. Only this project's
+   * senders ask for receipts: see sender/receipt-round.ts.
    *
    * @cold
    */
@@ -194,7 +199,7 @@ export class ImageFeedback {
     const { statusMessage } = endpoint.frames;
     statusMessage.sessionId = spec.sessionId;
     statusMessage.streamId = spec.streamId;
-    // Without calls, which would allocate the position.
+    // Computed inline, because passing the position to a helper function would allocate.
     statusMessage.consumptionTermId = (spec.initialTermId + Math.floor(position / termLength)) | 0;
     statusMessage.consumptionTermOffset = position & (termLength - 1);
     statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
@@ -250,7 +255,7 @@ export class ImageFeedback {
     return this.#processPendingLoss() + this.#sendNaks();
   }
 
-  /** Sends the NAKs that the conductor has requested in parallel. */
+  /** Sends a NAK for each of the gaps that the conductor has queued to be requested at the same time. */
   #sendNaks(): number {
     const { state } = this.#dependencies;
     let count = 0;
@@ -316,7 +321,7 @@ export class ImageFeedback {
     return 1;
   }
 
-  /** @returns whether the credit has allowed it. */
+  /** Sends a frame if the reply credit allows it. @returns whether the frame was sent. */
   #send(frame: Frame, counter: AtomicCounter | undefined, isNak = false): boolean {
     const { endpoint, connections, receiver } = this.#dependencies;
     if (this.credit.take(frame.frameLength, isNak)) {
@@ -349,21 +354,21 @@ export class ImageFeedback {
   }
 }
 
-// Limits the feedback of an image to an address that has not shown that it receives, as QUIC does. Anybody can send a
-// SETUP in the name of another. An address shows it by a handshake, or by returning a round-trip measurement. Runs in
-// the receiver.
+// Limits the feedback that an image sends to an address until that address has proved that it receives, as QUIC does.
+// The reason is that anybody can send a SETUP with a forged source address. An address proves it by a handshake, or by
+// answering a round-trip measurement. Runs in the receiver.
 
 const { each: RATIO } = LIMITS.FEEDBACK;
-/** NAKs leave a part of the credit to status messages. */
+/** NAKs may use only a part of the credit, so that some remains for status messages. */
 const NAK_RATIO = RATIO - 1;
 
 class ReplyCredit {
   receivedLength = 0;
-  /** Whether the address has shown that it receives. */
+  /** Whether the address has proved that it receives our frames. */
   isAnswered = false;
   #sentLength = 0;
 
-  /** @returns whether a frame of this length may be sent. Then it is counted. */
+  /** Charges a frame of this length to the credit, if the credit allows it. @returns whether the frame may be sent. */
   take(length: number, isNak: boolean): boolean {
     if (this.isAnswered) {
       return true;

@@ -69,10 +69,10 @@ export function packetCover(buffer: AtomicBuffer, offset: number, length: number
 }
 
 /**
- * Whether datagrams that lie behind each other continue each other in one term of one stream. Then they can be
- * validated and inserted as one packet.
+ * Whether datagrams that are adjacent in the buffer also hold consecutive data of one term of one stream. If so, they
+ * can be validated and inserted as one packet.
  *
- * @param segmentLength of each datagram but the last.
+ * @param segmentLength the length of each datagram but the last.
  */
 export function isOnePacket({ view }: AtomicBuffer, offset: number, length: number, segmentLength: number): boolean {
   if (((length | segmentLength) & (FRAME_ALIGNMENT - 1)) !== 0) {

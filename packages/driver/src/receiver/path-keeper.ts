@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the paths open by which senders reach the subscriptions that have a `path-id`: it sends a probe to each of
- * their targets at intervals. The sender's half is sender/reply-paths.ts. Runs in the receiver. See ADR 276.
+ * Keeps open the network paths by which senders reach the subscriptions that have a `path-id`. To do so, it sends a
+ * probe to each target of those subscriptions at intervals. The sender's half is sender/reply-paths.ts. Runs in the
+ * receiver. See ADR 276.
  */
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';
@@ -9,17 +10,20 @@ import { DESTINATION_TIMEOUT_NS, PATH_PROBE_INTERVAL_NS } from '../channels/udp-
 import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 
-/** A subscription without an image waits for a sender that may just be starting, so all goes this much faster. */
+/**
+ * Probes and name lookups are this many times more frequent while a subscription has no image, because its sender may
+ * be just starting.
+ */
 const HASTE = 5;
 const TICK_NS = PATH_PROBE_INTERVAL_NS / HASTE;
 
-/** All subscriptions share the look-ups of a name. */
+/** A host to which probes are sent. All subscriptions with this target share the lookups of its name. */
 interface Target {
   readonly name: string;
-  /** With the time of their last probe. */
+  /** The endpoints that probe this target, each with the time of its last probe. */
   readonly endpoints: Map<ReceiveChannelEndpoint, number>;
   address: SocketAddress | undefined;
-  /** Infinite during a look-up. */
+  /** When the last lookup of the name ended. Infinity while a lookup is in progress. */
   resolvedNs: number;
 }
 
@@ -40,7 +44,7 @@ export class PathKeeper {
     this.#serve(target, endpoint, endpoint.now.ns);
   }
 
-  /** @param names default: all. */
+  /** @param names the targets that the endpoint stops probing. By default, all targets. */
   remove(endpoint: ReceiveChannelEndpoint, names: Iterable<string> = this.#targets.keys()): void {
     for (const name of names) {
       const endpoints = this.#targets.get(name)?.endpoints;
@@ -50,7 +54,7 @@ export class PathKeeper {
     }
   }
 
-  /** @param address undefined if the name has none. Then the last one stays. */
+  /** @param address undefined if the name could not be resolved. The previous address then stays in use. */
   onResolved(name: string, address: SocketAddress | undefined, nowNs: number): void {
     const target = this.#targets.get(name);
     if (target === undefined) {
@@ -77,7 +81,10 @@ export class PathKeeper {
     }
   }
 
-  /** Probes get no answer, so nothing tells that a name has moved. It is looked up at intervals. */
+  /**
+   * Sends a probe and starts a name lookup, if they are due. The name is looked up at intervals, because probes get no
+   * answer, so nothing else reveals that its address has changed.
+   */
   #serve(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;
     const haste = endpoint.dispatcher.isMissingStream ? HASTE : 1;

@@ -38,7 +38,7 @@ import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTa
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
-/** A socket may deliver the content of its receive buffer in a pass, and at least about this many bytes. */
+/** In one pass, a socket may deliver as many bytes as its receive buffer holds, or about this many if that is more. */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 
 /** One of the frames of `ControlFrames`. */
@@ -97,10 +97,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       const transport = all[i];
       let length = 0;
       let isFull = transport?.isOpen === true;
-      // Linux reports twice the length that was set.
+      // Halve the buffer length, because Linux reports twice the length that was set.
       const maxLength = Math.max(MIN_LENGTH_PER_POLL, (transport?.socket.receiveBufferLength ?? 0) >> 1);
-      // More datagrams are waiting while each call reaches its limit, and the next pass may come too late for the
-      // receive buffer.
+      // A poll that reaches its limit means that more datagrams are waiting. Keep reading, because the receive buffer
+      // might overflow before the next pass.
       while (isFull && length < maxLength) {
         const countBefore = this.#datagramCount;
         length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onRun);
@@ -193,7 +193,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     }
   }
 
-  /** Opens or renews a path. It is normal that some targets have no route from here, so that is only counted. @cold */
+  /**
+   * Sends a probe that opens or renews a path. A failed send is only counted, because it is normal that some targets
+   * have no route from this machine. @cold
+   */
   probePath(target: SocketAddress): void {
     const transport = this.transports.at(0);
     if (transport?.isOpen && transport.bindAddress.family === target.family) {
@@ -344,7 +347,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     }
   };
 
-  /** Under load, up to 64 datagrams cross the receiver as one packet. Event log and loss generators need each one. */
+  /**
+   * Handles up to 64 datagrams as one packet, which happens under load. It declines while the event log or a loss
+   * generator is active, because these must see each datagram.
+   */
   readonly #onRun: DatagramRunHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
     const datagram = this.#datagram;
     try {

@@ -108,7 +108,7 @@ export class ReceiveChannelEndpoints {
         this.#images.onDestinationRemoved(endpoint, transport);
       }
     } finally {
-      // Also after an error, because the conductor runs no other command until it has this answer.
+      // Answer even after an error, because the conductor runs no other command until it has this answer.
       this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
     }
   }

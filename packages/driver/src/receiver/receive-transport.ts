@@ -25,7 +25,7 @@ export interface TransportOptions {
   /** -1 for the transport of the endpoint itself. */
   readonly destinationId: number;
   readonly channel: UdpChannel;
-  /** Bind address; a port 0 of the channel has been replaced. */
+  /** The address to bind to. If the channel specifies UDP port 0, that has already been replaced. */
   readonly bindAddress: SocketAddress;
   /** In bytes; 0 keeps the default of the operating system. */
   readonly sendBufferLength: number;
@@ -44,7 +44,7 @@ export class ReceiveTransport {
   /** 0 if not set. */
   readonly multicastTtl: number;
   readonly socket: DatagramSocket;
-  /** The same socket, if the channel has keys. */
+  /** The same object as `socket` if the channel uses security keys, and otherwise undefined. */
   readonly secureSocket: SecureSocket | undefined;
   /** Current address of the `control` parameter; undefined without one. */
   explicitControl: SocketAddress | undefined;
@@ -79,8 +79,8 @@ export class ReceiveTransport {
   /**
    * Whether to resolve the name of the control address again.
    *
-   * @param isMissingStream whether a subscribed stream does not arrive. It may have moved although other streams still
-   * come from there.
+   * @param isMissingStream whether a subscribed stream does not arrive. Its sender may have moved, even though other
+   * streams still come from the old address.
    */
   needsReResolution(nowNs: number, isMissingStream: boolean): boolean {
     const sinceNs = isMissingStream ? this.lastResolutionNs : Math.max(this.lastActivityNs, this.lastResolutionNs);
@@ -109,7 +109,8 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
     receiveBufferLength,
   };
   if (channel.path !== undefined && !isLoopbackAddress(bindAddress.address)) {
-    // Its paths may leave by several interfaces, and must outlast a change of this machine's address.
+    // Bind to the wildcard address, because the channel's paths may use several interfaces, and must survive a change
+    // of this machine's address.
     return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...common };
   }
   if (!channel.isMulticast) {

@@ -19,10 +19,11 @@ export class ReceivedDatagram {
   transportIndex = 0;
   sourceAddress = '';
   sourcePort = 0;
-  /** Undefined on a channel without keys. */
+  /** The authenticated peer that sent the datagram. Undefined on a channel without security keys. */
   sender: Peer | undefined = undefined;
   /**
-   * Transports have few receive buffers, so each is wrapped once. A simulated network uses a new one for each datagram.
+   * Caches one wrapper for each receive buffer. Real transports reuse a few buffers. The map is weak, because a
+   * simulated network uses a new buffer for each datagram.
    */
   readonly #buffers: WeakMap<Uint8Array, AtomicBuffer>;
   #bytes: Uint8Array;

@@ -44,7 +44,7 @@ export type ReceiverCounters = Readonly<ReturnType<typeof receiverCounters>>;
 export function receiverCounters(values: AtomicBuffer) {
   const counter = (name: SystemCounterName): AtomicCounter => new AtomicCounter(values, SystemCounterId[name]);
   return {
-    /** The images of this receiver. It is not a system counter. */
+    /** The number of images in this receiver. It is not a system counter. */
     images: { count: 0 },
     bytesReceived: counter('BYTES_RECEIVED'),
     naksSent: counter('NAK_MESSAGES_SENT'),

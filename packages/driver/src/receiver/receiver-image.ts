@@ -66,11 +66,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
-  /** Subscribers are woken once for all packets of a pass. */
+  /** Whether data has arrived in this pass. Subscribers are woken once for all packets of a pass. */
   #hasNewData = false;
   /** Bytes received since the conductor was last woken. */
   #unreportedLength = 0;
-  /** Whether the conductor must look at the image whatever that length is. */
+  /** Whether the conductor must be woken regardless of `#unreportedLength`. */
   #isReportDue = false;
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
@@ -136,7 +136,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
-    // The deadline is infinite in the visit that it has caused.
+    // If the job's timer caused this call, the deadline has been reset to infinity.
     const isTimerSet = job.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < job.deadlineNs;
     if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
       return 0;
@@ -160,7 +160,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       dueNs = Math.min(dueNs, feedback.smDeadlineNs);
     }
     if (this.#isEndOfStream && !feedback.isSendingEos) {
-      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // nothing announces that the last gap is filled
+      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // poll, because nothing signals that the last gap is filled
     }
     if (dueNs + 1 < job.deadlineNs) {
       job.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
@@ -205,16 +205,16 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
-        this.#followSender(connection, datagram); // a steady stream has no heartbeats
+        this.#followSender(connection, datagram); // check data too, since a busy stream has no heartbeats
       }
       if (position + length <= this.#reservedPosition.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
-        // It becomes a gap, which is asked for when the reservation has followed.
+        // Drop the packet. It becomes a gap, which is requested again once the memory reservation has been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
-      this.#isReportDue ||= position !== this.#packetEnd.value; // it opens or fills a gap
+      this.#isReportDue ||= position !== this.#packetEnd.value; // the packet opens or fills a gap
       this.#unreportedLength += covered;
       this.#packetEnd.value = position + covered;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
@@ -223,8 +223,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Whether a packet that consists of several datagrams has the same effect as they have one by one. That is so if all
-   * its frames are valid, fit the window, and begin at the highest position, behind which the term is empty.
+   * Whether inserting several datagrams as one packet has the same effect as inserting them one by one. That is so if
+   * all frames are valid, fit the window, and begin at the highest position, beyond which the term is empty.
    */
   takesWhole({ buffer, offset, length }: ReceivedDatagram): boolean {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
@@ -275,7 +275,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
-  /** The image takes no more packets, so the sender must not wait for it, even if it has a gap. */
+  /** Stops the image from taking packets, and tells the sender not to wait for it, even if the image has a gap. */
   deactivate(): void {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
@@ -320,8 +320,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Counts a frame with which a client writes into the stream of another key. Members are trusted, and may change their
-   * name.
+   * Whether a client sent this frame into a stream that belongs to another security key. Such a frame is counted as
+   * invalid. Members are exempt, because they are trusted and may change their name.
    */
   #isForged({ sender, transportIndex }: ReceivedDatagram): boolean {
     if (sender === undefined || sender.role === 'member') {
@@ -341,7 +341,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
-      credit.isAnswered = true; // it has sent more than feedback can ever add up to
+      // The sender has sent more bytes than the feedback can ever add up to, so feedback needs no limit any more.
+      credit.isAnswered = true;
     }
   }
 
@@ -385,9 +386,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Only the header of the padding at the end of a term has to fit the window, so a sender that obeys a window of half
-   * a term can stand beyond it. Its heartbeats must still keep the image alive and reveal lost data, as long as the
-   * sender can resend that.
+   * Handles a heartbeat whose position lies beyond the window because of padding. Of the padding at the end of a term,
+   * only the header has to fit the window, so even a sender that obeys a window of half a term can get beyond it. Its
+   * heartbeats must still keep the image alive and reveal lost data, as long as the sender can resend that data.
    *
    * @cold
    */
@@ -454,7 +455,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return connection;
   }
 
-  /** Feedback for a multicast stream goes to the group. */
+  /**
+   * Lets the feedback follow a unicast sender to a new address. Feedback for a multicast stream always goes to the
+   * group.
+   */
   #followSender(
     connection: ImageConnection,
     { transportIndex, sourceAddress, sourcePort, sender }: ReceivedDatagram,

@@ -113,8 +113,8 @@ export class ReceiverImages {
   }
 
   /**
-   * Stops the status messages of older images of the same session, so that the publication gets them only from the
-   * newest.
+   * Stops the status messages of older images of the same session, so that the publication gets status messages only
+   * from the newest image.
    */
   #stopOlderOnes({ streamId, sessionId }: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): void {
     for (const image of this.#images) {

@@ -26,7 +26,10 @@ import { ReceiveChannelEndpoints } from './receive-channel-endpoints.ts';
 import { type ReceiverDependencies, ReceiverStage, receiverCounters } from './receiver-dependencies.ts';
 import { ReceiverImages } from './receiver-images.ts';
 
-/** How often a sleeping thread looks at the timers of endpoints. They last a second or more. */
+/**
+ * How often a sleeping thread checks the timers of endpoints. This is enough, because those timers last a second or
+ * more.
+ */
 const ENDPOINT_TIMERS_INTERVAL_NS = 100_000_000;
 
 /** @source aeron-driver/Receiver */
@@ -109,7 +112,7 @@ export class Receiver implements Agent {
     return workCount;
   }
 
-  /** A failing socket or image does not affect others. */
+  /** Reports the error of a socket or an image, at a limited rate. The other sockets and images keep running. */
   #onError(error: unknown): void {
     const nowNs = this.#time.nanoTime();
     if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {

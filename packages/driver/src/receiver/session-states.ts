@@ -20,7 +20,10 @@ export type SessionState = 'PENDING_SETUP_FRAME' | 'INIT_IN_PROGRESS' | 'ACTIVE'
 /** UNKNOWN stands for a session without an entry. */
 export type SessionKnowledge = SessionState | 'UNKNOWN';
 
-/** The action for a packet. A session without a subscription enters NO_INTEREST instead of `elicit` and `create`. */
+/**
+ * What the dispatcher does with a packet. For a session that no subscription wants, `elicit` and `create` are skipped,
+ * and the session enters NO_INTEREST.
+ */
 export type DataAction = 'insert' | 'elicit' | 'ignore';
 export type SetupAction = 'create' | 'connect' | 'ignore';
 
@@ -38,8 +41,8 @@ export const SESSION_ACTIONS: Readonly<
 
 /** The allowed transitions. Any session can also be removed. */
 export const SESSION_TRANSITIONS: Readonly<Record<SessionKnowledge, readonly SessionState[]>> = {
-  // The conductor may finish an image after its session was removed, if a subscription was closed and added again
-  // meanwhile.
+  // UNKNOWN can become ACTIVE, because the conductor may finish an image after its session was removed. That happens if
+  // a subscription was closed and added again meanwhile.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
   PENDING_SETUP_FRAME: ['INIT_IN_PROGRESS', 'ACTIVE'],
   INIT_IN_PROGRESS: ['ACTIVE'],
@@ -55,7 +58,7 @@ export interface DispatchedImage<Datagram> {
   readonly sessionId: number;
   readonly isEndOfStream: boolean;
   insertPacket(datagram: Datagram): void;
-  /** Whether `insertPacket` may get these datagrams as one. */
+  /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   takesWhole(datagram: Datagram): boolean;
   /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;

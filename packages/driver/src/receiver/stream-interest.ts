@@ -5,9 +5,13 @@
  */
 import { Session, type SessionState } from './session-states.ts';
 
-/** Maximum number of remembered sessions without interest. They are only a cache. */
+/**
+ * Maximum number of remembered sessions that no subscription wants. Forgetting one is harmless, since this is a cache.
+ */
 export const MAX_UNWANTED_SESSIONS = 1024;
-/** Maximum number of sessions in cool-down. Further sessions may return at once. */
+/**
+ * Maximum number of sessions in cool-down. Any further session skips the cool-down, and may get a new image at once.
+ */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
 /** The states with a bounded number of sessions. */
@@ -50,7 +54,7 @@ export class StreamInterest<Image> {
     }
   }
 
-  /** @returns the images without any remaining interest. */
+  /** Removes a subscription's interest. @returns the images that no subscription wants any more. */
   remove(sessionId: number | undefined): Image[] {
     if (sessionId === undefined) {
       this.isAllSessions = false;
@@ -60,7 +64,10 @@ export class StreamInterest<Image> {
     return this.#forgetIf((session) => !this.isWanted(session.sessionId));
   }
 
-  /** Moves a session to a state. @returns the session; undefined if the state has reached its maximum number. */
+  /**
+   * Moves a session to a state.
+   * @returns the session, or undefined if that state already has its maximum number of sessions.
+   */
   enter(sessionId: number, state: SessionState): Session<Image> | undefined {
     const limit = state === 'NO_INTEREST' ? MAX_UNWANTED_SESSIONS : MAX_COOL_DOWN_SESSIONS;
     if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#counts[state] >= limit) {

@@ -37,7 +37,7 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
     },
     onError: resources.onError,
   };
-  // The agent has no classic name.
+  // This agent has the same name whether `threadNaming` is `classic` or `new`.
   const agent: NativeResourceAgent = new NativeResourceAgent(
     dependencies,
     resources.config.resourceFreeLimit,
@@ -77,7 +77,7 @@ function createChannelDependencies(
   };
 }
 
-/** For the name resolver of a driver without keys. */
+/** Opens unencrypted sockets for the name resolver of a driver without security keys. */
 function plainSockets({ platform, config, notice }: AgentResources): SocketSource {
   const exposure = new ExposureGuard(config, notice);
   const subject = `aeron.driver.resolver.interface=${config.resolverInterface}`;

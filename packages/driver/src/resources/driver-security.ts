@@ -14,7 +14,7 @@ import { NO_OWNER } from '../status/system-counters.ts';
 
 export type KeySettings = Pick<DriverConfig, 'securityKeyFile' | 'securityPeersFile'>;
 
-/** @returns undefined for a driver without keys. */
+/** @returns undefined for a driver without security keys. */
 export function keyPaths({ securityKeyFile, securityPeersFile }: KeySettings): KeyPaths | undefined {
   return securityKeyFile === undefined || securityPeersFile === undefined
     ? undefined
@@ -51,7 +51,7 @@ export function createSharedSecurity(
   return { paths, keyMemory: sharedKeys.memory, counterIds };
 }
 
-/** Must run in the thread of the agent. */
+/** Creates the transport security of one agent. It must be called in that agent's thread. */
 export function createAgentSecurity(resources: AgentResources): TransportSecurity | undefined {
   const { security, platform, config, onError, notice } = resources;
   if (security === undefined) {
@@ -69,8 +69,8 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
 }
 
 /**
- * @returns a function for each duty cycle of the native-resource agent. It passes changes of the key files on to all
- * agents.
+ * @returns a function that the native-resource agent calls in each duty cycle. The function watches the key files, and
+ * passes their changes on to all agents.
  */
 export function keyReloader({ platform, onError, notice }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);

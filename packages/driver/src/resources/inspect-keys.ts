@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lets a tool look at the keys of a driver, and try them, without starting it. */
+/** Lets a tool inspect and test the security keys of a driver, without starting the driver. */
 import type { KeyRole } from '@aeron/codecs/internal';
 import { decodeKey, encodeKey, fingerprintOf } from '@aeron/codecs/internal';
 import type { Platform, SocketAddress } from '@aeron/core/internal';
@@ -11,13 +11,15 @@ import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
 import { eachCounter, type KeySettings, keyPaths } from './driver-security.ts';
 
-/** Long enough for the other driver to explain a wrong key in its error log. */
+/**
+ * How long `keyAt` tries a handshake. It is long enough for the other driver to report a wrong key in its error log.
+ */
 const PROBE_MS = 2500;
 
 /** What the key file and the peers file of a driver contain. */
 export interface KeyInspection {
   readonly fingerprint: string;
-  /** Of the driver's own key in its peers file; undefined if it is not there. */
+  /** The role that the peers file gives to the driver's own key. Undefined if the file does not list that key. */
   readonly role: KeyRole | undefined;
   readonly memberCount: number;
   readonly replicaCount: number;
@@ -56,7 +58,7 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
   const sharedKeys = new SharedKeys();
   sharedKeys.write(keys);
   const counters = eachCounter(() => ({ increment: () => 0, set: () => undefined }));
-  // The result says all that these errors could.
+  // Errors are ignored, because they would say nothing beyond this function's result.
   const security = new TransportSecurity({
     platform,
     sharedKeys,

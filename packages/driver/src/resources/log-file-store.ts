@@ -47,9 +47,9 @@ export class LogFileStore {
   /**
    * Creates a zeroed file with three terms and the metadata.
    *
-   * @param isSparse false reserves the disk space.
-   * @param promisedLength bytes of the free space that belong to other logs.
-   * @param isBooked the log will take only space that is part of `promisedLength`.
+   * @param isSparse if false, the file's disk space is reserved now.
+   * @param promisedLength the bytes of free space that must be left for other logs.
+   * @param isBooked whether the log will use only space that `promisedLength` already includes.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
    */
   create(log: LogId, termLength: number, isSparse: boolean, promisedLength = 0, isBooked = false): void {
@@ -93,8 +93,8 @@ export class LogFileStore {
   }
 
   /**
-   * On a small file system sparse logs would soon fill the space, so it is kept free for them. Elsewhere it is
-   * overcommitted.
+   * The space to keep free for the existing sparse logs. On a small file system this is their full length, because they
+   * would soon fill it. On a larger one it is 0, so the space is overcommitted.
    */
   #promisedSpace(): number {
     const isSmall = fittingTermLength(this.#files.totalSpace(this.#settings.aeronDirectoryName)) !== undefined;

@@ -14,7 +14,9 @@ export class MappedLog {
   readonly metadata: AtomicBuffer;
   readonly #file: MappedFile;
 
-  /** @param file its contents are not read, because they are zero at first. */
+  /**
+   * @param file the mapped log file. The constructor does not read its contents, because a new file holds only zeros.
+   */
   constructor(file: MappedFile, termLength: number) {
     this.#file = file;
     this.path = file.path;
@@ -41,7 +43,7 @@ export class MappedLog {
   /**
    * Gives the pages between two positions of one term back to the file system. See `MappedFile.discard`.
    *
-   * @returns false if the file system has no holes.
+   * @returns false if the file system does not support holes in files.
    */
   discard(start: number, end: number): boolean {
     return this.#file.discard(start % (this.terms.length * this.termLength), end - start);

@@ -28,7 +28,7 @@ type Command<K extends NativeResourceCommand['kind']> = Extract<NativeResourceCo
 
 export interface NativeResourceDependencies {
   readonly schedule: Schedule;
-  /** The interval of the timers of resolver and transport security. */
+  /** How late the timers of the name resolver and of transport security may fire. */
   readonly timerSlackNs: number;
   readonly commands: AgentInbox<NativeResourceCommand>;
   readonly answers: AgentProxy<NativeResourceAnswer>;
@@ -37,7 +37,7 @@ export interface NativeResourceDependencies {
   /** Counts failed deletions. */
   readonly onFreeFail: () => void;
   readonly onError: ErrorHandler;
-  /** The timers of transport security. */
+  /** Called in each duty cycle, to run the timers of transport security. */
   readonly onDutyCycle?: (() => void) | undefined;
 }
 
@@ -50,13 +50,13 @@ interface Resolution {
 export class NativeResourceAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  /** The socket of a name resolver wakes it, too. */
+  /** The agent's job. It is woken by commands, and also by the socket of a name resolver. */
   readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
   /** Failed deletions, oldest first. */
   readonly #toFree: LogId[] = [];
-  /** In progress. Each one has a timeout. */
+  /** The name resolutions in progress. Each one has a timeout. */
   #resolutions: Resolution[] = [];
   readonly #answers: AgentOutbox<NativeResourceAnswer>;
 
@@ -152,7 +152,9 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  /** A field, because a method that contains a closure allocates its context in every call. */
+  /**
+   * This callback is a field, because a method that contains a closure allocates the closure's context in every call.
+   */
   readonly #isPending = (resolution: Resolution): boolean => !this.#step(resolution);
 
   #resolve(): number {

@@ -27,11 +27,11 @@ export interface NativeRequest<Result> {
    * @throws ControlProtocolError if the request has failed.
    */
   poll(): Result | undefined;
-  /** A log that is created later is deleted. */
+  /** Cancels the request. If the agent still creates a log for it, that log is deleted. */
   cancel(): void;
 }
 
-/** The caller must free the log. */
+/** A request for a new log. The caller must free the log that it gets. */
 export type LogRequest = NativeRequest<MappedLog>;
 
 export interface ResolvedName {
@@ -42,7 +42,7 @@ export interface ResolvedName {
 type ProperAnswer = Exclude<NativeResourceAnswer, { readonly kind: 'failed' }>;
 
 interface Pending {
-  /** If the request is for a log. */
+  /** The requested log, if the request is for a log. */
   readonly log: LogId | undefined;
   answer: NativeResourceAnswer | undefined;
   isCancelled: boolean;
@@ -104,7 +104,7 @@ export class NativeResourceProxy {
     );
   }
 
-  /** @param isDestination of a multi-destination subscription. */
+  /** @param isDestination whether the channel is a destination of a multi-destination subscription. */
   resolveChannel(uri: string, isDestination: boolean): NativeRequest<UdpChannel> {
     return this.#request(
       (requestId) => ({ kind: 'resolve-channel', requestId, uri, isDestination }),
@@ -128,7 +128,8 @@ export class NativeResourceProxy {
   }
 
   /**
-   * The agent has closed. Deletes the files of unused logs and of those that the agent has not deleted.
+   * Called after the agent has closed. Deletes the files of logs that were requested but never taken, and the files
+   * whose deletion was never sent to the agent.
    */
   close(): void {
     this.#isClosed = true;

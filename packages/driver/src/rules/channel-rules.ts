@@ -69,7 +69,9 @@ export interface CurrentAddresses {
 }
 
 /**
- * @throws AeronError INVALID_ARGUMENT if the tags are equal, but not the control modes or the addresses.
+ * Whether a requested channel has the same tag as the channel of an existing endpoint.
+ *
+ * @throws AeronError INVALID_ARGUMENT if the tags are equal, but the control modes or the addresses differ.
  * @source aeron-driver/UdpChannel (matchesTag)
  */
 export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current: CurrentAddresses): boolean {

@@ -12,19 +12,20 @@ import { SECURITY_OVERHEAD } from '../security/wire.ts';
 
 type Config = Pick<DriverConfig, 'securityKeyFile'>;
 
-/** What applies to a socket that is opened for the channel. */
+/** The security mode of a socket that is opened for the channel. It is always `off` for a driver without a key file. */
 export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: Config): ChannelSecurity {
   return config.securityKeyFile === undefined ? 'off' : (security ?? 'members');
 }
 
 /**
- * Where session ids must differ. A client can name the id for its replies, and must not take one that the members need.
+ * The scope within which session ids must be unique. Channels for clients have a scope of their own, because a client
+ * can choose the session id of its replies, and must not take an id that the members need.
  */
 export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
   return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
 }
 
-/** The longest frame that is not longer than `mtuLength` when it is encrypted. */
+/** The longest frame that still fits into `mtuLength` after it is encrypted. */
 export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
 }
@@ -47,7 +48,10 @@ export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, con
   }
 }
 
-/** The destinations of a publication share its socket. @throws AeronError INVALID_URI. */
+/**
+ * Checks that a destination has the security mode of its publication, whose socket it shares.
+ * @throws AeronError INVALID_URI.
+ */
 export function checkDestinationSecurity(
   { uri, address }: { readonly uri: string; readonly address: SocketAddress | undefined },
   channel: UdpChannel,

@@ -70,7 +70,8 @@ export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChann
 type SpiesOption = Pick<PublicationParams, 'spiesSimulateConnection'>;
 
 /**
- * A shared publication must have the same `ssc`, also if the URI does not contain it.
+ * Checks that a client which shares a publication asks for the same `ssc` (spies simulate connection). The values are
+ * compared even if the URI does not contain `ssc`.
  *
  * @throws AeronError AERON.
  * @source aeron-driver/PublicationParams (validateSpiesSimulateConnection)
@@ -92,9 +93,10 @@ export function checkSpiesSimulateConnection(
 type ResponseParams = Pick<PublicationParams, 'isResponse' | 'responseCorrelationId'>;
 
 /**
- * A publication that sends requests has the id of the subscription that gets the responses.
+ * Checks a publication that sends requests. Its `response-correlation-id` must be the id of the subscription that will
+ * receive the responses.
  *
- * @throws AeronError INVALID_ARGUMENT if it does not exist.
+ * @throws AeronError INVALID_ARGUMENT if that subscription does not exist.
  * @source aeron-driver/DriverConductor (validateResponseSubscription)
  */
 export function checkResponseSubscription(
@@ -108,7 +110,8 @@ export function checkResponseSubscription(
 }
 
 /**
- * A publication that sends responses has the id of the image that contains the requests.
+ * For a publication that sends responses, finds the image that contains the requests. The publication's
+ * `response-correlation-id` is the id of that image.
  *
  * @returns the image; undefined for other publications and for prototypes.
  * @throws AeronError INVALID_ARGUMENT if the id is missing, or the image does not exist or did not request a response.
@@ -133,7 +136,8 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
 }
 
 /**
- * A prototype only keeps the endpoint of a response channel open. It never contains data, so it gets the smallest log.
+ * Returns the parameters with which a publication is created. A prototype (`response-correlation-id=prototype`) gets
+ * the smallest log, because it only keeps the endpoint of a response channel open, and never contains data.
  */
 export function newPublicationParams(params: PublicationParams): PublicationParams {
   const isPrototype = params.isResponse && params.responseCorrelationId === PROTOTYPE_RESPONSE_CORRELATION_ID;

@@ -23,7 +23,10 @@ export interface SharedPublication {
 export const NO_ENTITY_TAG = -1n;
 /** A publication without response channel. */
 export const NO_RESPONSE_CORRELATION_ID = -1;
-/** `response-correlation-id=prototype`: an endpoint that exists before the first request. */
+/**
+ * Stands for `response-correlation-id=prototype`: a publication that opens a response endpoint before the first
+ * request.
+ */
 export const PROTOTYPE_RESPONSE_CORRELATION_ID = -2;
 
 /** Plain data. @source aeron-driver/PublicationParams */
@@ -116,7 +119,7 @@ export function publicationParams(
   };
 }
 
-/** A local client spends its own memory. */
+/** The peer to which the publication's memory is charged. Undefined for a local client, which uses its own memory. */
 function remoteOwner(uri: ChannelUri): string | undefined {
   const owner = uriParameter(uri, 'owner');
   return owner?.startsWith('local:') ? undefined : owner;
@@ -154,7 +157,9 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
   );
 }
 
-/** @param taggedLength length of the publication whose session is reused; the URI must not set another one. */
+/**
+ * @param taggedLength the length used by the publication whose session is reused. The URI must not set a different one.
+ */
 function sharedLength(
   uri: ChannelUri,
   key: 'termLength' | 'mtu',
@@ -178,7 +183,7 @@ function checkMtu(uri: ChannelUri, mtuLength: number, termLength: number): void 
   }
 }
 
-/** @param configuredLength 0: half a term. */
+/** @param configuredLength the window length from the settings. 0 means half a term. */
 function windowLength(uri: ChannelUri, configuredLength: number, termLength: number, mtuLength: number): number {
   const length = uriParameter(uri, 'publicationWindowLength');
   if (length === undefined) {

@@ -29,7 +29,7 @@ export interface SubscriptionParams {
   readonly receiverWindowLength: number;
   /** Undefined: a peer may have any number of images. */
   readonly peerImages: number | undefined;
-  /** Identity of the only publisher whose images it gets. Undefined: any. */
+  /** The identity of the only publisher whose images the subscription gets. Undefined means any publisher. */
   readonly owner: string | undefined;
   readonly untethered: UntetheredTimeouts;
   /** The part of `untethered` that the URI sets. */

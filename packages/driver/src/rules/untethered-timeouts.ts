@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Timeouts of untethered subscriptions: how long one may block its stream, and how long it stays out. Pure. */
+/**
+ * The timeouts of untethered subscriptions: how long a subscription may block its stream, and how long it then waits
+ * before it rejoins. Pure.
+ */
 import { type ChannelUri, uriParameter } from '@aeron/codecs/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 export interface UntetheredTimeouts {
-  /** Time at the end of the window until the subscriber loses its image. */
+  /** How long a subscriber may lag at the limit of the window before it loses its image. */
   readonly windowLimitNs: number;
-  /** Time after that until it no longer blocks the stream. */
+  /** How long the subscriber still holds back the stream after it has lost its image. */
   readonly lingerNs: number;
-  /** Time after that until it may rejoin. */
+  /** How long the subscriber then rests before it may rejoin. */
   readonly restingNs: number;
 }
 
-/** What the URI of a subscription sets. It takes precedence over the timeouts of the stream. */
+/** The timeouts that the URI of a subscription sets. They take precedence over the timeouts of the stream. */
 export type OwnUntetheredTimeouts = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
 
 /**

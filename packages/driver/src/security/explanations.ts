@@ -5,7 +5,10 @@
  */
 import { AeronError } from '@aeron/core/internal';
 
-/** Less than the time for which aeron-view shows an error. */
+/**
+ * The minimum time before a message is logged again. It is shorter than the time for which aeron-view shows an error,
+ * so a lasting problem stays visible.
+ */
 const REPEAT_MS = 20_000;
 const PAUSE_MS = 1000;
 /** The most distinct messages that one subject may log. The error log keeps each text for ever. */
@@ -49,7 +52,12 @@ export class Explanations {
     this.#onError = onError;
   }
 
-  /** @param details `name=value` pairs, without the ports of peers, which change. */
+  /**
+   * Logs a problem, within the limits on number and rate.
+   *
+   * @param details `name=value` pairs. They must omit the UDP ports of peers, which change and would make each text
+   * distinct.
+   */
   explain(subject: Subject, nowMs: number, details: string): void {
     const state = this.#subjects.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
     this.#subjects.set(subject, state);
@@ -63,8 +71,9 @@ export class Explanations {
   }
 
   /**
-   * A peer tries all keys that it trusts. So handshakes for other keys are a problem only if they go on, and none is
-   * for this driver.
+   * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries all keys that
+   * it trusts, so initiations for other keys are normal. They are a problem only if they continue, and none of them is
+   * for this driver's key.
    */
   noteInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
     const name = `${address} ${port}`;

@@ -21,8 +21,8 @@ export class ExposureGuard {
   }
 
   /**
-   * @param security as the channel names it.
-   * @returns why no socket may listen at the address; undefined if one may.
+   * @param security the channel's `security` parameter.
+   * @returns the reason why a socket must not listen at the address, or undefined if it may.
    */
   refusal(address: string, security: ChannelSecurity | undefined): string | undefined {
     const { securityKeyFile, securityRequired } = this.#config;
@@ -34,8 +34,9 @@ export class ExposureGuard {
   }
 
   /**
-   * Warns only once, because a cluster opens such sockets again at each election. Who writes `security=off` knows the
-   * risk, and multicast can't have keys.
+   * Warns if a socket listens on a public address without security keys. It warns only once, because a cluster opens
+   * such sockets again at each election. There is no warning for `security=off`, whose user knows the risk, or for
+   * multicast, which can't use keys.
    *
    * @param subject `name=value` of the channel or setting.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the work for handshakes, as WireGuard does. mac1 shows that the sender knows the receiver's public key. Under
- * load, mac2 must also show that the sender receives at its address: it is made with a cookie that was sent there.
- * Neither check creates state.
+ * Bounds the work for handshakes, as WireGuard does. The field mac1 proves that the sender knows the receiver's public
+ * key. Under load, mac2 must also prove that the sender can receive at its address: mac2 is computed from a cookie that
+ * was sent to that address. Neither check creates state.
  */
 import type { Cryptography } from '@aeron/core/internal';
 import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
@@ -32,7 +32,10 @@ import {
   Kind,
 } from './wire.ts';
 
-/** An idle agent sleeps this long, and then reads all that has arrived. */
+/**
+ * A bucket holds at least the tokens for this much time, because an idle agent sleeps this long and then reads all
+ * waiting datagrams at once.
+ */
 const BURST_MS = 20;
 const TURN_MS = 100;
 const CHECKS_PER_TURN = (SOURCE_CHECK_RATE * TURN_MS) / 1000;
@@ -60,13 +63,15 @@ export class TokenBucket {
     return true;
   }
 
-  /** Takes further tokens for work that is done. The debt is never more than that. */
+  /**
+   * Takes `count` more tokens for work that has already been done. The balance may go negative, but not below `-count`.
+   */
   charge(count: number): void {
     this.#tokens = Math.max(this.#tokens - count, -count);
   }
 }
 
-/** The budgets for the work before a handshake. */
+/** The rate limits on the checks before a handshake, for one class of source addresses. */
 class Lane {
   readonly checks = new TokenBucket(CHECK_RATE);
   readonly cookieReplies = new TokenBucket(COOKIE_REPLY_RATE);
@@ -87,9 +92,9 @@ export class FloodGuard {
   readonly #crypto: Cryptography;
   readonly #open = new TokenBucket(OPEN_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
-  /** Handshakes in this second. An entry needs a token, which bounds their number. */
+  /** The handshakes of each host in the current second. Adding an entry takes a token, which bounds the map's size. */
   readonly #countsByHost = new Map<string, number>();
-  /** Checks in this turn, by address and port. An entry needs a token, too. */
+  /** The checks in the current `TURN_MS` period, by address and UDP port. Adding an entry takes a token here too. */
   readonly #checksBySource = new Map<string, number>();
   #turn = 0;
   #second = 0;
@@ -115,7 +120,9 @@ export class FloodGuard {
     return isPortOfPeer ? this.#lanes.connected : this.#lanes.knownAddress;
   }
 
-  /** Whether an initiation may be checked. One source can't use up a lane. */
+  /**
+   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the lane's budget.
+   */
   mayCheck(lane: Lane, address: string, port: number, nowMs: number): boolean {
     if (this.#turn !== Math.floor(nowMs / TURN_MS)) {
       this.#turn = Math.floor(nowMs / TURN_MS);
@@ -130,12 +137,15 @@ export class FloodGuard {
     return true;
   }
 
-  /** Call it if an initiation was read, and was not from a peer. */
+  /**
+   * Charges extra tokens for a failed handshake. Call it if an initiation was read, but did not come from a trusted
+   * peer.
+   */
   onFailedHandshake(): void {
     this.#open.charge(FAILED_HANDSHAKE_COST - 1);
   }
 
-  /** @param initiation has a valid mac1. */
+  /** Decides what to do with an initiation. @param initiation a datagram whose mac1 has been found valid. */
   admit(
     initiation: Uint8Array,
     lane: Lane,
@@ -154,7 +164,7 @@ export class FloodGuard {
       this.#countsByHost.clear();
     }
     const host = hostOf(address);
-    // One machine can have all addresses of an IPv6 network.
+    // Count IPv6 sources by their /64 prefix, because one machine can use all addresses of such a network.
     const owner = host.startsWith(IPV4_HOST) ? host : host.slice(0, 16);
     const count = this.#countsByHost.get(owner) ?? 0;
     if (count >= ADDRESS_RATE || !(this.#withCookie.take(nowMs) || lane.reserved?.take(nowMs))) {
@@ -165,8 +175,8 @@ export class FloodGuard {
   }
 
   /**
-   * The reply is shorter than the initiation. The salt gives each reply its own key, in place of WireGuard's long
-   * random nonce.
+   * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
+   * key, which replaces WireGuard's long random nonce.
    */
   cookieReply(own: Peer, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;

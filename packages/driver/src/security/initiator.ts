@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for
- * each key that may be there, the likeliest first. The receiver drops those for other keys by their mac1.
+ * Starts the handshakes of one socket. A channel names an address but no key. So the initiator sends one initiation for
+ * each key that may be at that address, the likeliest first. The receiver recognises initiations for other keys by
+ * their mac1, and drops them.
  *
- * A silent peer may only be slow, and new initiations would make it slower. So attempts repeat the earlier ones, and a
- * response to any counts.
+ * A silent peer may just be slow, and new initiations would add to its work. So a retry resends the earlier
+ * initiations, and a response to any of them is accepted.
  */
 import { hasMac, putMac, readCookie } from './handshake-macs.ts';
 import type { OwnKey, Peer } from './keyring.ts';
@@ -37,9 +38,12 @@ import {
   RESPONSE_MAC1_OFFSET,
 } from './wire.ts';
 
-/** While the key of a peer is known, only one in so many attempts tries the others. */
+/** While the key of a peer is known, only every n-th attempt also tries the other keys. */
 const FULL_ATTEMPT_INTERVAL = 3;
-/** Responses and cookies that are examined for one initiation. It bounds the work for forged ones. */
+/**
+ * The most responses and cookies that are examined for one initiation. It bounds the work that forged replies can
+ * cause.
+ */
 const REPLIES_MAX = 8;
 
 interface Pending {
@@ -53,7 +57,7 @@ interface Pending {
 }
 
 export class Initiator {
-  /** By the index in the initiation. */
+  /** The initiations that wait for a response, by the index that each one carries. */
   readonly pending = new Map<number, Pending>();
   readonly #table: LinkTable;
 
@@ -85,7 +89,8 @@ export class Initiator {
     }
     for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
       const peer = link.candidates.at(-1);
-      // There can be thousands of clients. Guessing at their keys must not delay the members.
+      // Limit the rate of guesses at client keys. There can be thousands of clients, and trying their keys must not
+      // delay the members.
       if (peer === undefined || (peer.role === 'client' && !isFirst && !guesses.take(nowMs))) {
         break;
       }
@@ -169,7 +174,10 @@ export class Initiator {
     return dependencies.keyring.candidates(policy, host);
   }
 
-  /** Whether a client has named a host at which its key has not answered. That may be the host of somebody else. */
+  /**
+   * Whether a client has chosen the link's host, and the client's key has not yet answered from there. The host may
+   * then belong to somebody else.
+   */
   #isUnproven(link: Link): boolean {
     const { dependencies, policy } = this.#table;
     if (policy.keyName === undefined || link.lastPeer !== undefined) {
@@ -190,10 +198,11 @@ export class Initiator {
     const rank = (peer: Peer): number =>
       peer === lastPeer ? 3 : peer.id === hint ? 2 : Number(peer.role === 'member');
     const isKnown = lastPeer !== undefined && all.includes(lastPeer);
-    // A peer that came by itself comes again by itself if it has another key.
+    // Only outbound links try other keys. A peer that contacted this socket will do so again if its key changes.
     const triesAll = link.isOutbound && link.attemptCount % FULL_ATTEMPT_INTERVAL === 0;
     link.candidates = isKnown && !triesAll ? [lastPeer] : all.sort((a, b) => rank(a) - rank(b));
-    // A client that has asked for replies has shown that its keys work. It may have ended since, which is no fault.
+    // Do not report the silence of a peer whose keys are known to work, such as a client that has asked for replies. It
+    // may simply have ended since.
     const hasProvenKeys = lastPeer !== undefined || policy.keyName !== undefined;
     const isWorthReport = !hasProvenKeys && !link.wasReported && !link.mayBeSilent;
     if (isWorthReport && nowMs - link.firstAttemptMs >= UNANSWERED_REPORT_MS) {

@@ -41,7 +41,8 @@ export function readKeys(files: Files, paths: KeyPaths): Keys {
 
 /** @returns the key in base64. @throws ConfigurationError as `readKeys`. */
 export function readPrivateKey(files: Files, path: string): string {
-  // The group may read, because a mounted secret belongs to root, and reaches the process through its group.
+  // The file's group may have read access, because a mounted secret belongs to root, and the process reads it through
+  // the group.
   const advice =
     'other users have access to the private key. Run chmod 600 on it. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
   const text = readText(files, 'aeron.security.key.file', path, 0o037, advice);
@@ -57,12 +58,13 @@ type WatchPlatform = Pick<Platform, 'files' | 'cryptography'>;
 
 interface WatchHooks {
   readonly onError: (error: Error) => void;
-  /** Takes the changes of the trusted keys. */
+  /** Receives a message for each change of the trusted keys. */
   readonly notice: (text: string) => void;
 }
 
 /**
- * Finds changes of the files. A mistake in one file or line must not keep a revocation in another from taking effect.
+ * Detects changes of the key file and the peers file. A mistake in one file or line must not prevent a revocation in
+ * another file or line from taking effect.
  */
 export class KeyFileWatch {
   readonly #platform: WatchPlatform;
@@ -99,8 +101,8 @@ export class KeyFileWatch {
     problems.push(...detachedProblems(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detachedProblems(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    // The file is changed in place. A text that differs at once was read in the middle of that, and waits for the next
-    // check.
+    // Read the peers file twice, because it is edited in place. If the two texts differ, an edit is in progress, and
+    // the change is left for the next check.
     if (text !== undefined && text !== this.#peersText && text === readPeers()) {
       const parsed = parsePeers(text);
       this.#peersText = text;
@@ -136,8 +138,9 @@ export class KeyFileWatch {
 }
 
 /**
- * A container can mount a single file. If that is replaced outside, the container keeps the old one, which then has no
- * name left. It is opened twice, because any file has no name for a moment if it is replaced while it is open.
+ * Detects that a file mounted into a container was replaced outside. The container then keeps seeing the old file,
+ * whose link count is 0. The file is opened twice, because an ordinary file also shows a link count of 0 if it happens
+ * to be replaced while it is open.
  */
 function detachedProblems(files: Files, setting: string, path: string): string[] {
   const hasName = (): boolean => {
@@ -146,7 +149,7 @@ function detachedProblems(files: Files, setting: string, path: string): string[]
       file = files.open(path, 'read');
       return file.linkCount() > 0;
     } catch {
-      return true; // reading it has reported the problem
+      return true; // the attempt to read the file has already reported the problem
     } finally {
       file?.close();
     }

@@ -19,8 +19,8 @@ export interface SocketPolicy {
 }
 
 /**
- * Why a role may not be at the other end of a socket. A replica may receive all that members may, but publish only
- * where it is invited.
+ * Returns the reason why a peer with this role may not use a socket, or undefined if it may. A replica may receive
+ * everything that members may. It may publish only to channels whose `security` parameter admits replicas.
  */
 function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
@@ -31,13 +31,13 @@ function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): st
     : undefined;
 }
 
-/** So many revoked keys are remembered, to refuse them by name. */
+/** The most revoked keys that are remembered, so that a refusal can name the key. */
 const REVOKED_MAX = 1024;
 
 /** A public key that is trusted, or was. */
 export class Peer {
   readonly publicKey: Uint8Array;
-  /** For hints. Not unique. */
+  /** A short id taken from the key, for the hints about which key is at a host. It is not unique. */
   readonly id: number;
   readonly timestamps = new TimestampWindow();
   name = '';
@@ -64,7 +64,7 @@ export class Peer {
     return this.#macKey;
   }
 
-  /** The key behind the cookie replies of this peer. */
+  /** The key from which the encryption keys of this peer's cookie replies are derived. */
   get cookieKey(): Uint8Array {
     return this.#crypto.sha256(joined(bytesOf('cookie--'), this.publicKey));
   }
@@ -86,9 +86,11 @@ export class Keyring {
   readonly #isLocalHost: (host: string) => boolean;
   readonly #revoked = new Map<string, Peer>();
   #peers = new Map<string, Peer>();
-  /** The own key, if the peers file does not have it. */
+  /** The driver's own key, if the peers file does not list it. */
   #unlisted: Peer | undefined;
-  /** Members and replicas. There are few of them, but there can be thousands of clients. */
+  /**
+   * The members and replicas. They are kept apart because there are few of them, but there can be thousands of clients.
+   */
   #servers: readonly Peer[] = [];
   #listedHosts = new Set<string>();
 
@@ -105,7 +107,7 @@ export class Keyring {
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
     const before = this.#peers;
-    // A driver needs no line of its own to talk to itself.
+    // A driver can talk to itself even if the peers file does not list its own key.
     const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
@@ -135,7 +137,10 @@ export class Keyring {
     this.own = this.own?.peer === peer ? this.own : { pair, peer };
   }
 
-  /** Also finds a key that was revoked while the driver ran. Ask `refusal` before you trust it. */
+  /**
+   * Finds the peer with this public key, even if the key was revoked while the driver ran. Call `refusal` before
+   * trusting the peer.
+   */
   find(publicKey: Uint8Array): Peer | undefined {
     const key = encodeKey(publicKey);
     return this.#peers.get(key) ?? this.#revoked.get(key);
@@ -148,8 +153,10 @@ export class Keyring {
   }
 
   /**
-   * @param hosts by which the driver knows the peer, and from which its handshake has come.
-   * @returns why the peer may not use a socket; undefined if it may.
+   * Checks whether a peer may use a socket.
+   *
+   * @param hosts the host by which the driver knows the peer, and the host from which the peer's handshake came.
+   * @returns the reason why the peer may not use the socket, or undefined if it may.
    */
   refusal(peer: Peer, policy: SocketPolicy, hosts: readonly string[], sendsForClients: boolean): string | undefined {
     if (peer.isRevoked) {
@@ -170,8 +177,11 @@ export class Keyring {
   }
 
   /**
-   * A key with addresses is valid only there. At a listed address, only the keys that list it are valid. The own key is
-   * no exception. Without a line it is valid only on this machine, so that revoking it shuts out its copies.
+   * Whether a key may be used from a host. A key that lists addresses is valid only at those addresses. At a listed
+   * address, only the keys that list it are valid. This also applies to the driver's own key.
+   *
+   * If the peers file has no line for the driver's own key, that key is valid only on this machine. So revoking it
+   * locks out copies of it on other machines.
    */
   #isValidAt(peer: Peer, host: string): boolean {
     if (peer === this.#unlisted && !this.#isLocalHost(host)) {
@@ -181,12 +191,13 @@ export class Keyring {
   }
 }
 
-// Accepts each initiation of one key once. WireGuard keeps only the highest timestamp. Here the sockets of a driver
-// start handshakes at the same time, and these overtake each other. So the highest timestamps are kept, and all below
-// them are too old.
+// Accepts each initiation of one key only once, by its timestamp. WireGuard keeps only the highest timestamp. Here, the
+// sockets of a driver start handshakes at the same time, and their initiations can arrive out of order. So a window of
+// the highest timestamps is kept, and any timestamp below the window counts as too old.
 //
-// An initiation that is too old is a replay, or the clock of its sender was set back. Only a completed handshake tells
-// which. So one of them is answered now and then, and its first data restarts the window.
+// An initiation that is too old is either a replay, or its sender's clock was set back. Only a completed handshake can
+// tell which. So such an initiation is answered now and then, and the first data of the resulting session restarts the
+// window.
 
 export const TIMESTAMPS_KEPT = 512;
 

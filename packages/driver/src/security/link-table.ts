@@ -13,9 +13,9 @@ export class LinkTable {
   readonly socket: DatagramSocket;
   readonly policy: SocketPolicy;
   readonly links = new Map<string, Link>();
-  /** By their index at this socket. */
+  /** The sessions, by the index that this socket has given them. */
   readonly sessions = new Map<number, Session>();
-  /** The ports at which peers have made a session. */
+  /** The remote UDP ports of the peers that have established a session. */
   readonly peerPorts = new Set<number>();
   /** The peer of a connected socket. */
   connected: SocketAddress | undefined;
@@ -32,7 +32,7 @@ export class LinkTable {
     this.connected = connected;
   }
 
-  /** Whether a handshake with this peer must warn it: see `Keyring.refusal`. */
+  /** Whether the handshake must tell this peer that the socket sends on behalf of clients. See `Keyring.refusal`. */
   sendsForClients({ role }: SessionInfo['peer']): boolean {
     return this.policy.isPublisher && this.policy.audience === 'clients' && role !== 'client';
   }
@@ -44,7 +44,7 @@ export class LinkTable {
     return link;
   }
 
-  /** A positive index that neither a session nor `taken` has. */
+  /** Returns a random positive index that is neither used by a session nor in `taken`. */
   newIndex(taken: ReadonlyMap<number, unknown>): number {
     for (;;) {
       const index = getInt32(this.dependencies.crypto.randomBytes(4), 0) >>> 2;
@@ -60,7 +60,9 @@ export class LinkTable {
     return session;
   }
 
-  /** Makes a session the one that sends. Call it when the peer has proved that it has the keys. */
+  /**
+   * Makes a session the one with which its link sends. Call it when the peer has proved that it has the session's keys.
+   */
   establish(session: Session): Link {
     const { dependencies } = this;
     const { renews, address, peer, isInitiator, timestamp } = session.info;
@@ -91,7 +93,7 @@ export class LinkTable {
       this.#sendEncrypted(link, session, bytes);
     }
     if (isInitiator && staged.length === 0) {
-      this.#sendEncrypted(link, session, new Uint8Array(0)); // the responder waits for it
+      this.#sendEncrypted(link, session, new Uint8Array(0)); // the responder waits for the first data
     }
     return link;
   }
@@ -106,7 +108,7 @@ export class LinkTable {
     }
   }
 
-  /** Ends the sessions that the keys no longer allow. */
+  /** Ends the sessions of peers that may no longer use this socket after a change of the trusted keys. */
   onKeysChanged(): void {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.info;
@@ -140,7 +142,10 @@ export class LinkTable {
     }
   }
 
-  /** Tells the peers, so that they need no timeout to find the next socket at this address. */
+  /**
+   * Ends all sessions and tells their peers, so that they can connect to the next socket at this address without
+   * waiting for a timeout.
+   */
   close(): void {
     const { encrypted } = this.dependencies;
     for (const link of this.links.values()) {
@@ -161,7 +166,7 @@ export class LinkTable {
   /** Sends a datagram of the security layer. Timers repeat what is lost. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
-      // A connected socket refuses one datagram after each one that has met a closed port.
+      // Try twice. After a datagram has hit a closed UDP port, a connected socket refuses the next one.
       if (this.socket.send(bytes, 0, length, target) === 0) {
         this.socket.send(bytes, 0, length, target);
       }

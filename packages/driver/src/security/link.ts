@@ -26,15 +26,15 @@ export class Link {
   /** The address by which the rest of the driver knows the peer. It never changes. */
   readonly name: SocketAddress;
   readonly host: string;
-  /** Whether the driver has named the address. Otherwise the peer came from there. */
+  /** True if this driver addressed the peer first, and false if the peer made the first contact. */
   readonly isOutbound: boolean;
   /** Where the latest authentic datagram came from. */
   address: SocketAddress;
-  /** All of them receive. The newest is last. */
+  /** The link's sessions, newest last. Datagrams are accepted on all of them. */
   sessions: Session[] = [];
   /** The session that sends. */
   current: Session | undefined = undefined;
-  /** The key that was there last. */
+  /** The peer of the last session that was established on this link. */
   lastPeer: Peer | undefined = undefined;
   isClosed = false;
 
@@ -49,7 +49,7 @@ export class Link {
   attemptCount = 0;
   firstAttemptMs = NEVER;
   nextAttemptMs = 0;
-  /** The keys that this attempt still has to try. The next one is last. */
+  /** The keys that the current attempt still has to try. They are taken from the end of the array. */
   candidates: Peer[] = [];
   /** The index of the latest initiation for each key. */
   readonly initiations = new Map<Peer, number>();
@@ -67,7 +67,10 @@ export class Link {
     this.lastUseMs = nowMs;
   }
 
-  /** A forged change of address must not mislead the handshakes that repair it. */
+  /**
+   * Where initiations are sent. An outbound link uses its original address, so that a forged change of address can't
+   * also misdirect the handshakes that would repair it.
+   */
   get handshakeAddress(): SocketAddress {
     return this.isOutbound ? this.name : this.address;
   }
@@ -120,7 +123,7 @@ export interface SessionInfo {
   readonly peer: Peer;
   readonly peerSendsForClients: boolean;
   readonly isInitiator: boolean;
-  /** Of the peer's initiation. Only a responder has it. */
+  /** The timestamp of the peer's initiation. Only a responder has it. */
   readonly timestamp?: number;
   /** Where the peer was during the handshake. */
   readonly address: SocketAddress;
@@ -134,7 +137,10 @@ export class Session {
   readonly info: SessionInfo;
   readonly window = new ReplayWindow();
   readonly decryptor: Aead;
-  /** Undefined at a responder until the first data arrives. Only that proves that the initiation was no replay. */
+  /**
+   * The session's link. At a responder it is undefined until the first data arrives, because only that data proves that
+   * the initiation was not a replay.
+   */
   link: Link | undefined = undefined;
   /** The next nonce. It rises also if the datagram can't be sent. */
   counter = 0;
@@ -142,7 +148,7 @@ export class Session {
   hasEnded = false;
   readonly #encryptor: Aead;
 
-  /** Erases `keys`. */
+  /** Creates the session's ciphers, and then overwrites `keys` with zeros. */
   constructor(info: SessionInfo, keys: TransportKeys, createAead: (key: Uint8Array) => Aead) {
     this.info = info;
     this.#encryptor = createAead(keys.send);
@@ -178,7 +184,8 @@ export class Session {
   }
 }
 
-// Accepts each counter of a session once, also out of order. The bits are a ring of words, as in RFC 6479.
+// The replay window accepts each datagram counter of a session once, even out of order. Its bitmap is a ring of words,
+// as in RFC 6479.
 
 const WORD_COUNT = 256;
 /** Counters that are further behind the highest one are refused. */

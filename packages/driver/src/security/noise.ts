@@ -102,7 +102,10 @@ function newKeyPair(crypto: Cryptography): KeyPair {
   return pair;
 }
 
-/** In IK each cipher key encrypts one message, so the nonce is always 0. */
+/**
+ * The SymmetricState of the Noise specification. In the IK pattern, each cipher key encrypts only one message, so the
+ * nonce is always 0.
+ */
 class SymmetricState {
   readonly #crypto: Cryptography;
   #chainingKey: Uint8Array;

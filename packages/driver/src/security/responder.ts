@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer.
+ * Answers the initiations that arrive at one socket. The cheapest checks come first. An initiation that fails a check
+ * gets no answer.
  */
 
 import { fingerprintOf } from '@aeron/codecs/internal';
@@ -32,7 +33,7 @@ import {
 
 /** A response whose session waits for its first data. */
 interface Sent {
-  /** Without mac2, which changes with a cookie. */
+  /** The initiation that was answered, without its mac2, which changes when the initiator gets a cookie. */
   readonly initiation: Uint8Array;
   readonly response: Uint8Array;
   readonly session: Session;
@@ -85,7 +86,10 @@ export class Responder {
     }
   }
 
-  /** Sends the response again, which may be lost. @returns whether the initiation was a repetition. */
+  /**
+   * If the initiation is a repetition, sends the response again, since it may have been lost.
+   * @returns whether it was a repetition.
+   */
   #repeat(datagram: Uint8Array, address: string, port: number): boolean {
     const sent = this.#sent.get(getInt32(datagram, 0));
     if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
@@ -108,7 +112,7 @@ export class Responder {
   #mayRead(datagram: Uint8Array, own: OwnKey, address: string, port: number): boolean {
     const { crypto, counters, explanations, guard, nowMs } = this.#table.dependencies;
     if (this.#initiator.pending.has(getInt32(datagram, 0))) {
-      counters.replayed.increment(); // reflected
+      counters.replayed.increment(); // this socket's own initiation was sent back to it
       return false;
     }
     const lane = guard.laneOf(address, this.#table.peerPorts.has(port));
@@ -182,7 +186,8 @@ export class Responder {
   }
 
   /**
-   * Indexes are no secret. So a peer must have the key of the session or, after it has changed its key, the address.
+   * Returns the link whose session an initiation renews, if any. A session's index is not secret, so naming it is not
+   * enough. The peer must also have that session's key or, if it has changed its key, the link's address.
    */
   #renewedLink({ previousIndex }: Offer, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
@@ -191,7 +196,10 @@ export class Responder {
     return previous?.info.peer === peer || isThere ? link : undefined;
   }
 
-  /** Whether a client may have come through a published port that nobody has declared. See ADR 276. */
+  /**
+   * Whether a client may have reached this socket through a published UDP port that the settings do not declare. See
+   * ADR 276.
+   */
   #isPublished({ targetHost }: Offer, own: OwnKey, { role }: Origin['peer']): boolean {
     const { socket, dependencies } = this.#table;
     const bound = socket.localAddress;
@@ -200,8 +208,8 @@ export class Responder {
   }
 
   /**
-   * Whether the initiator means this socket. Otherwise somebody on the network could connect it to another member than
-   * the one it has addressed, without having any key.
+   * Whether the initiation was addressed to this socket. Without this check, an attacker on the network could redirect
+   * the initiator to a different member than the one it addressed, without having any key.
    */
   #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
     const { socket, dependencies } = this.#table;
@@ -213,8 +221,8 @@ export class Responder {
       return false;
     }
     const boundHost = hostOf(bound.address);
-    // A listed address may be translated. It can look like a local one: containers publish their ports on the loopback
-    // of the host.
+    // An address that is listed for this driver's key is accepted, because it may be translated on the way. It can even
+    // look local, since containers publish their UDP ports on the host's loopback address.
     if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
       return true;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the conductor which clients and replicas have lost their keys while the driver ran, so that it drops what they
- * have sent.
+ * Tells the conductor which clients and replicas had their security keys revoked while the driver ran, so that the
+ * conductor drops the data that they have sent.
  */
 import type { Identity } from '@aeron/codecs/internal';
 import { SharedKeys, type SharedSecurity } from './shared-keys.ts';
@@ -16,7 +16,9 @@ export class RevokedClients {
     this.#read();
   }
 
-  /** A client whose key was replaced by another one with the same name is not revoked. */
+  /**
+   * Whether the identity was revoked. Replacing a client's key with another key of the same name does not revoke it.
+   */
   has(identity: Identity): boolean {
     this.#read();
     return this.#revoked.has(identity);

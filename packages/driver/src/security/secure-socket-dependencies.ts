@@ -15,7 +15,7 @@ const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const RUN_LIMIT = 64;
 const INTERFACES_LIFETIME_MS = 1000;
-/** A peer can have very many addresses. */
+/** The most addresses for which the acceptance of one key is logged. A peer can have very many addresses. */
 const NOTICES_PER_KEY = 64;
 const SET_BACK_US = 1_000_000;
 
@@ -29,7 +29,7 @@ export interface SecurityDependencies {
   readonly counters: SecurityCounters;
   readonly isPortable: boolean;
   readonly onError: (error: Error) => void;
-  /** Takes the names of accepted keys. */
+  /** Receives a message when a key is accepted. */
   readonly notice?: (text: string) => void;
   /** Each as `outside:inside`. */
   readonly publishedPorts?: readonly string[];
@@ -52,7 +52,7 @@ export class SecureSocketDependencies {
   readonly isPublishedToClients: boolean;
   readonly guesses = new TokenBucket(GUESS_RATE);
   readonly createAead: (key: Uint8Array) => Aead;
-  /** Datagrams on their way out and in. They are valid during one call. */
+  /** Scratch buffers for outgoing and incoming datagrams. Their content is valid only during one call. */
   readonly encrypted = new Uint8Array(ENCRYPTED_LENGTH);
   readonly encryptedLengths = new Int32Array(RUN_LIMIT);
   readonly decrypted = new Uint8Array(DECRYPTED_LENGTH);
@@ -95,8 +95,8 @@ export class SecureSocketDependencies {
   }
 
   /**
-   * Rises, unless the clock is set back by more than a second. The random microseconds keep agents apart that share a
-   * key.
+   * Returns the timestamp for the next initiation. Timestamps increase, unless the clock is set back by more than a
+   * second. The microseconds are random, so that agents which share a key produce different timestamps.
    */
   nextTimestamp(): number {
     const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
@@ -119,7 +119,7 @@ export class SecureSocketDependencies {
     return this.#hosts.includes(host);
   }
 
-  /** Whether an address is in the subnet of a socket, where nothing needs to be translated. */
+  /** Whether an address is in the same subnet as a socket, so that no address translation is needed between them. */
   isNeighbour(address: string, boundHost: string): boolean {
     const bytes = parseIpAddress(address);
     return this.#platform.datagrams.interfaces().some(({ address: own, isLoopback, prefixLength }) => {
@@ -131,7 +131,10 @@ export class SecureSocketDependencies {
     });
   }
 
-  /** Logs a key once for each address, although all agents have sessions with it, and renew them. */
+  /**
+   * Logs that a key was accepted. It does so only once for each address, although every agent establishes and renews
+   * its own sessions with that key.
+   */
   onAccepted(peer: Peer, address: string): void {
     const isOwnDriver = peer === this.keyring.own?.peer && this.isLocalHost(hostOf(address));
     if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {

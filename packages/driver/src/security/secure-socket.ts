@@ -30,8 +30,8 @@ import {
 } from './wire.ts';
 
 /**
- * A poll goes on behind this many datagrams that are not delivered. Otherwise each of them would take the place of a
- * real one.
+ * How many undelivered datagrams, such as handshakes or forgeries, one poll may skip. They do not count against the
+ * poll's limit, since each of them would otherwise displace a real datagram.
  */
 const SKIPPED_MAX = 64;
 
@@ -45,7 +45,7 @@ export class SecureSocket implements DatagramSocket {
   readonly #table: LinkTable;
   readonly #initiator: Initiator;
   readonly #responder: Responder;
-  /** Callers pass the same address objects again and again. */
+  /** A cache of links by address object. It works because callers pass the same objects again and again. */
   readonly #linksByTarget = new WeakMap<SocketAddress, Link>();
   #handler: DatagramHandler | undefined = undefined;
   #arrivedCount = 0;
@@ -100,7 +100,7 @@ export class SecureSocket implements DatagramSocket {
     return this.#socket.burstLength;
   }
 
-  /** @returns number of bytes that were delivered or dropped. Dropping is work, too. */
+  /** @returns the number of bytes that were delivered or dropped. Dropped bytes count, because dropping is work too. */
   poll(handler: DatagramHandler, context: number, limit: number): number {
     this.#handler = handler;
     this.#arrivedCount = 0;
@@ -189,7 +189,10 @@ export class SecureSocket implements DatagramSocket {
     return this.#linksByTarget.get(address)?.current?.info.peer;
   }
 
-  /** The name of the key that could read a datagram to this address. Undefined if that would wait for a handshake. */
+  /**
+   * The name of the key that could decrypt a datagram sent to this address now. Undefined if the datagram would have to
+   * wait for a handshake.
+   */
   keyNameAt(address: SocketAddress): string | undefined {
     const session = this.#linkOf(address).current;
     return session?.canEncrypt(this.runLimit) ? session.info.peer.name : undefined;
@@ -200,7 +203,7 @@ export class SecureSocket implements DatagramSocket {
     this.#linkOf(address).nextAttemptMs = 0;
   }
 
-  /** Keeps it out of the error log that this address can't be reached. @cold */
+  /** Stops the error log from reporting that this address can't be reached. @cold */
   tolerateSilence(address: SocketAddress): void {
     this.#linkOf(address).mayBeSilent = true;
   }
@@ -246,7 +249,10 @@ export class SecureSocket implements DatagramSocket {
     this.#initiator.advance(link);
   }
 
-  /** A link without a session can get a whole stream, if other destinations have one. It is not worth copying. @cold */
+  /**
+   * Keeps datagrams of a run until there is a session, but copies only as many as fit. A link without a session can be
+   * given a whole stream while other destinations have sessions, and that is not worth copying. @cold
+   */
   #stageRun(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
     for (let i = 0; i < count && link.staged.length < STAGED_MAX; i++) {
@@ -274,7 +280,10 @@ export class SecureSocket implements DatagramSocket {
     }
   };
 
-  /** Decrypts into `decrypted`. Nothing changes unless the datagram is authentic and new. @returns its link if so. */
+  /**
+   * Decrypts a datagram into `decrypted`. No state changes unless the datagram is authentic and new.
+   * @returns the datagram's link in that case.
+   */
   #decrypt(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
     const { counters, decrypted } = this.#dependencies;
     const session = this.#table.sessions.get(getInt32(bytes, offset));
@@ -312,7 +321,10 @@ export class SecureSocket implements DatagramSocket {
     return link;
   }
 
-  /** Datagrams that were sent earlier can still arrive, so the session only stops sending. @cold */
+  /**
+   * Handles the datagram with which the peer ends a session. The session stops sending but keeps receiving, because
+   * earlier datagrams can still arrive. @cold
+   */
   #onLast(session: Session): void {
     const { link } = session;
     if (session.hasEnded) {

@@ -48,7 +48,9 @@ export class SharedKeys {
     return true;
   }
 
-  /** @returns undefined if this object has read them before, or if the lock is taken. */
+  /**
+   * @returns the keys, or undefined if they have not changed since this object last read them, or if the lock is taken.
+   */
   readChanged(): Keys | undefined {
     const words = this.#words;
     if (Atomics.load(words, WRITE_COUNT) === this.#readVersion || Atomics.compareExchange(words, LOCK, 0, 1) !== 0) {
@@ -70,7 +72,11 @@ export class SharedKeys {
     return Atomics.load(this.#words, HINTS + slotOf(hashOf(host)));
   }
 
-  /** @returns whether no agent has logged the text yet. It can be true again after many other texts. */
+  /**
+   * Notes that a text is being logged.
+   * @returns whether no agent has logged it yet. After many other texts, a text can be forgotten, and count as new
+   * again.
+   */
   noteText(text: string): boolean {
     const hash = hashOf(text);
     return Atomics.exchange(this.#words, LOGGED + slotOf(hash), hash) !== hash;

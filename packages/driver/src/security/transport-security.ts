@@ -26,8 +26,10 @@ export class TransportSecurity {
   }
 
   /**
-   * @param security of the channel; undefined for the default.
-   * @param keyName of the only peer that the sockets look for.
+   * Returns a source of sockets for a channel. The sockets are encrypted unless `security` is `off`.
+   *
+   * @param security the channel's `security` parameter; undefined for the default.
+   * @param keyName if given, the name of the only key with which the sockets communicate.
    */
   sockets(security: ChannelSecurity | undefined, isPublisher: boolean, keyName?: string): SocketSource {
     if (security === 'off') {

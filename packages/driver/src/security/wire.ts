@@ -40,7 +40,7 @@ export interface Offer {
   readonly previousIndex: number;
   /** Whether clients may have chosen what the socket sends, and to whom. */
   readonly sendsForClients: boolean;
-  /** Where the initiator has sent it, as `hostOf` writes it. */
+  /** The host to which the initiator has sent the initiation, in the format of `hostOf`. */
   readonly targetHost: string;
   readonly targetPort: number;
 }
@@ -103,13 +103,13 @@ export function kindOf(bytes: Uint8Array, offset: number, length: number): numbe
   return (word & ~0xff00) === MARK ? word >> 8 : 0;
 }
 
-/** @returns 0 unless the datagram begins a handshake, in whatever version. */
+/** @returns the protocol version if the datagram is an initiation of any version, and otherwise 0. */
 export function versionOfInitiation(bytes: Uint8Array, offset: number, length: number): number {
   const word = length < HEADER_LENGTH ? 0 : getInt32(bytes, offset + MARK_OFFSET);
   return (word & 0xffff) === (MARK | (Kind.INITIATION << 8)) ? 1 + (word >>> 16) : 0;
 }
 
-/** Lets a driver without keys tell why it can't read a datagram. */
+/** Whether a datagram is an initiation. A driver without security keys uses this to explain why it can't read it. */
 export function isInitiation(bytes: Uint8Array, offset: number, length: number): boolean {
   return length === INITIATION_LENGTH && kindOf(bytes, offset, length) === Kind.INITIATION;
 }

@@ -17,11 +17,16 @@ import type { StreamOutput } from './stream-output.ts';
 
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
-/** While an address that a peer has named does not answer, the interval doubles up to this time. */
+/**
+ * While an address that a peer has named does not answer, the interval between SETUP frames doubles up to this time.
+ */
 const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
 /** How long the sender stops following the spies for a receiver that is about to join. */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
-/** A destination is often added just before its receiver listens. So it is invited this often, for this long. */
+/**
+ * A new destination gets a SETUP at this short interval, for `GREETING_TIME_NS`. The reason is that a destination is
+ * often added just before its receiver starts to listen.
+ */
 const GREETING_INTERVAL_NS = 10_000_000;
 const GREETING_TIME_NS = 500_000_000;
 
@@ -36,11 +41,14 @@ export interface ConnectionSetupOptions {
   readonly connectionTimeoutNs: number;
 }
 
-/** An invitation is a SETUP that no receiver has asked for. */
+/** Sends the SETUP frames of one stream. In this class, an "invitation" is a SETUP that no receiver has asked for. */
 export class ConnectionSetup {
   /** Whether a receiver has ever sent a status message. */
   hasConnected = false;
-  /** Whether a receiver has asked for a SETUP, and no receiver has been connected at a SETUP since. */
+  /**
+   * Whether a receiver's request for a SETUP is still open. It stays open until a SETUP is sent while a receiver is
+   * connected.
+   */
   isRequested = false;
   /** No SETUP is sent until this time. */
   quietUntilNs = Number.NEGATIVE_INFINITY;
@@ -57,7 +65,7 @@ export class ConnectionSetup {
   readonly #isForPeer: boolean;
   /** The time between the last SETUP and the next invitation to an address that a peer has named. */
   #invitationIntervalNs = 0;
-  /** Time and position of the last invitation that no receiver was known to wait for. */
+  /** The time and stream position of the last invitation that was sent while no receiver was known to be joining. */
   #invitationNs = Number.NEGATIVE_INFINITY;
   #invitationPosition = 0;
   /**
@@ -65,7 +73,10 @@ export class ConnectionSetup {
    * took the sender more than half a term beyond it, its status messages would be rejected, and it would get nothing.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
-  /** A receiver that has got a SETUP needs the stream from there, before its first status message arrives. */
+  /**
+   * The position of a recent SETUP. A receiver that got this SETUP needs the data from there on, even before its first
+   * status message arrives.
+   */
   #setupPosition = 0;
   #setupDeadlineNs = Number.NEGATIVE_INFINITY;
   #nextRefusalNs = Number.NEGATIVE_INFINITY;
@@ -85,7 +96,7 @@ export class ConnectionSetup {
     this.#isForPeer = spec.owner !== undefined && !isTrusted(spec.owner);
   }
 
-  /** Whether the set-up can do without a visit in each pass. */
+  /** Whether the connection setup has no work that needs polling in every pass. */
   get isResting(): boolean {
     return (this.hasConnected || this.#isForPeer) && !this.isRequested && !this.#spec.spiesSimulateConnection;
   }
@@ -97,7 +108,10 @@ export class ConnectionSetup {
     }
   }
 
-  /** A stream that follows its spies must not be held up for a receiver that may never come. */
+  /**
+   * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because it
+   * must not be held up for a receiver that may never come. So does a stream to an untrusted peer.
+   */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
       this.greetAtNs = now.ns;
@@ -106,7 +120,10 @@ export class ConnectionSetup {
     }
   }
 
-  /** Invites the new destinations, until data flows. That makes a receiver ask by itself. See ADR 288. @cold */
+  /**
+   * Sends a SETUP to new destinations, until data flows. From then on, the data makes a receiver ask for a SETUP by
+   * itself. See ADR 288. @cold
+   */
   greet(now: CycleTime): void {
     const position = this.#position.getPlain();
     const isOver = now.ns > this.#greetingEndNs || position !== this.#greetingPosition || this.#state.isEndOfStream;
@@ -120,7 +137,9 @@ export class ConnectionSetup {
   }
 
   /**
-   * Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good.
+   * Called when a receiver is about to join. The sender then stops following the spies for a short time. It does so at
+   * most once per connection timeout, so that a receiver that keeps asking but never joins can't stall the stream for
+   * good.
    */
   expectReceiver(now: CycleTime): void {
     if (!this.#receivers.hasReceivers && now.ns > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
@@ -141,7 +160,10 @@ export class ConnectionSetup {
     this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Whether to report an error frame of a receiver that has refused the SETUP. It repeats that for each SETUP. */
+  /**
+   * Whether to report the error frame of a receiver that has refused the SETUP. The receiver sends one for each SETUP,
+   * so at most one is reported per connection timeout.
+   */
   takeRefusal(now: CycleTime): boolean {
     const isDue = !this.hasConnected && now.ns >= this.#nextRefusalNs;
     if (isDue) {
@@ -150,7 +172,7 @@ export class ConnectionSetup {
     return isDue;
   }
 
-  /** Lowers `position` to that of a SETUP which a receiver may still answer. */
+  /** Lowers `position` to the position of a recent SETUP, if a receiver may still answer that SETUP. */
   lowerToSetup(position: Int64Cell, now: CycleTime): void {
     if (now.ns <= this.#setupDeadlineNs) {
       position.value = Math.min(position.value, this.#setupPosition);
@@ -158,9 +180,9 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has
-   * answered. So the sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for
-   * it.
+   * Whether the fastest spy determines the sender position. In that state, a SETUP would be out of date before its
+   * receiver had answered. So the sender sends heartbeats instead. They make a receiver ask for a SETUP, and the sender
+   * then waits for that receiver to join.
    */
   followsSpies(now: CycleTime): boolean {
     return (
@@ -185,7 +207,10 @@ export class ConnectionSetup {
     }
   }
 
-  /** The first SETUP is always sent, so that a receiver that is there already gets the stream from its start. */
+  /**
+   * Whether an invitation may be sent. None is sent while the sender follows the spies, except the first, so that a
+   * receiver that is already listening gets the stream from its start.
+   */
   #mayInvite(now: CycleTime): boolean {
     return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
   }
@@ -215,13 +240,16 @@ export class ConnectionSetup {
       this.#setupPosition = position;
     }
     this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
-    // A connected socket refuses one datagram after each one that has met a closed port, also of another stream.
+    // Try twice. After a datagram of any stream has hit a closed UDP port, a connected socket refuses the next one.
     if (!this.#frames.sendSetup() && !this.#frames.sendSetup()) {
       this.#counters.onShortSend();
     }
   }
 
-  /** A peer can name the address of somebody else, who must not get much more than the peer has sent. */
+  /**
+   * Whether an invitation is due. For an address that a peer has named, the interval grows, because the address may
+   * belong to a third party, which must not get much more traffic than the peer has sent.
+   */
   #takeInvitation(now: CycleTime): boolean {
     if (!this.#isForPeer) {
       return true;

@@ -123,7 +123,7 @@ export class ControlTransportPoller {
       case FrameType.RSP_SETUP:
         this.#onResponseSetup(endpoint, this.#responseSetup.wrap(buffer, offset));
         break;
-      default: // what goes to receivers only
+      default: // frame types that are meant only for receivers are ignored
     }
   }
 

@@ -33,8 +33,8 @@ export interface DataSenderOptions {
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
   /**
-   * Counters `snd-pos` and `snd-lmt`. Accessed here, because passing a position above 2^31 to another function
-   * allocates.
+   * The counters `snd-pos` and `snd-lmt`. This class reads them itself, because passing a position above 2^31 to
+   * another function allocates.
    */
   readonly position: AtomicCounter;
   readonly limit: AtomicCounter;
@@ -75,7 +75,9 @@ export class DataSender {
     this.#backPressureEvents = options.backPressureEvents;
   }
 
-  /** Whether there is still no new data. Valid while only `send` moves the position. */
+  /**
+   * Whether there is still no new data since the last `send`. It is valid as long as only `send` moves the position.
+   */
   get isWaiting(): boolean {
     return this.#awaitedTerm !== undefined && this.#awaitedTerm.getInt32(this.#awaitedOffset) <= 0;
   }

@@ -111,7 +111,8 @@ function unicastOptions(
   { channel, isUnicastConnected, onReadable, ...lengths }: EndpointSocketOptions,
   bind: SocketAddress,
 ): DatagramOptions {
-  // A receiver that opens a path may have an endpoint to which there is no route. Connecting would fail.
+  // A channel with a `path-id` is not connected. Its receiver may have an endpoint to which there is no route, so
+  // connecting would fail.
   const hasOneDestination = channel.controlMode === 'none' && channel.hasExplicitEndpoint && channel.path === undefined;
   return {
     bind,

@@ -48,7 +48,9 @@ interface Destination {
 export class MultiDestination {
   readonly mode: 'manual' | 'dynamic';
   readonly #destinations: Destination[] = [];
-  /** The last manual destinations that were removed. Their receivers go on reporting until they time out. */
+  /**
+   * The most recently removed manual destinations. Their receivers keep sending status messages until they time out.
+   */
   readonly #removed: Destination[] = [];
   readonly #clock: Clock;
   readonly #countIndicator: AtomicCounter | undefined;
@@ -135,7 +137,8 @@ export class MultiDestination {
     }
     const destination = this.#destinations[index] as Destination;
     if (destination.address?.address === sourceAddress) {
-      // Otherwise the receiver has moved, and its name may lead to it.
+      // Only messages from the destination's address count as activity. If the receiver has moved, the destination then
+      // looks silent, and resolving its name again may find the new address.
       destination.lastActivityNs = this.#clock.nanoTime();
     }
     if (!destination.isReceiverIdKnown) {
@@ -153,7 +156,7 @@ export class MultiDestination {
   }
 
   /**
-   * Called for a command.
+   * Adds a manual destination, on a client's command.
    *
    * @cold
    */
@@ -171,7 +174,7 @@ export class MultiDestination {
   }
 
   /**
-   * Called for a command. Removes the first destination with that name, or else with that address.
+   * Removes the first destination with that name, or else with that address, on a client's command.
    *
    * @cold
    */
@@ -185,7 +188,7 @@ export class MultiDestination {
   }
 
   /**
-   * Called for a command.
+   * Removes the destination with that id, on a client's command.
    *
    * @cold
    */

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds out whether the receivers of a stream have it up to a position. Status messages alone do not tell: they report
- * what was consumed, in steps of a quarter of the window. So the sender probes with a heartbeat and an RTT request. See
- * ADR 176.
+ * Finds out whether the receivers of a stream have received it up to a position. Status messages alone do not show
+ * this, because they report what was consumed, in steps of a quarter of the window. So the sender probes with a
+ * heartbeat and an RTT request. See ADR 176.
  *
- * - Our receivers answer a probe with a status message for all that they have received.
- * - Java and C receivers only return the RTT request. But a heartbeat makes them send a NAK if anything is missing.
- *   So many replies without a NAK count as a receipt.
+ * This project's receivers answer a probe with a status message for all that they have received.
+ *
+ * Java and C receivers only return the RTT request. But the heartbeat makes them send a NAK if anything is missing.
+ * Therefore `QUIET_REPLY_COUNT` replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
@@ -19,15 +20,24 @@ import type { StreamOutput } from './stream-output.ts';
 
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
-/** They take longer than the delays after which a Java or C receiver sends and repeats a NAK. */
+/**
+ * This many RTT replies without a NAK count as a receipt. Together they take longer than the delays after which a Java
+ * or C receiver sends and repeats a NAK.
+ */
 const QUIET_REPLY_COUNT = 25;
-/** A receiver that ends after it has ignored probes for this long has lost the sender. It has not left by choice. */
+/**
+ * If a receiver announces its end after ignoring probes for this long, it is assumed to have lost contact with the
+ * sender, rather than to have left by choice.
+ */
 const SILENCE_NS = 2e9;
 
 interface AskedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
-  /** A receiver ignores heartbeats far beyond its window, so its silence proves nothing until then. */
+  /**
+   * Whether the receiver's window reaches the position in question. A receiver ignores heartbeats far beyond its
+   * window, so until then the absence of NAKs proves nothing.
+   */
   isInWindow: boolean;
   quietReplyCount: number;
   /** The time of the first probe that it has not answered. */
@@ -44,15 +54,15 @@ export interface ReceiptRequestsOptions {
 }
 
 /**
- * Serves the requests for receipts that publishers write into the log. One round serves all requests that came before
- * it.
+ * Serves the requests for receipts that publishers write into the log. One round of probing serves all requests that
+ * were made before the round began.
  */
 export class ReceiptRequests {
   /** The round that is running. Status messages, NAKs and RTT replies must be passed to it. */
   round: ReceiptRound | undefined;
   readonly #options: ReceiptRequestsOptions;
   readonly #receipts: Receipts;
-  /** The requests that a round has served, or is serving. */
+  /** The number of requests that have been served, including those of the running round. */
   #servedCount = 0;
 
   constructor(options: ReceiptRequestsOptions) {
@@ -101,7 +111,7 @@ class ReceiptRound {
   isAbandoned = false;
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
-  /** Those that have not confirmed yet. Receivers that connect later are not asked. */
+  /** The receivers that have not confirmed yet. Receivers that connect after the round has begun are not asked. */
   #receivers: AskedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   #intervalNs = FIRST_PROBE_INTERVAL_NS;
@@ -139,7 +149,10 @@ class ReceiptRound {
     return !this.isOver;
   }
 
-  /** A receiver that announces its end has the whole stream, or does not want it any more. */
+  /**
+   * Stops waiting for a receiver that has reached the position, or that announces its end. In the second case it has
+   * the whole stream, or does not want it any more.
+   */
   onStatusMessage({ receiverIdLow, receiverIdHigh, position, windowLength, isEndOfStream }: ReceiverReport): void {
     const receiver = this.#find(receiverIdLow, receiverIdHigh);
     if (receiver !== undefined) {
@@ -159,7 +172,7 @@ class ReceiptRound {
     }
   }
 
-  /** A NAK does not name its receiver. */
+  /** Restarts the count of replies for all receivers, because a NAK does not say which receiver sent it. */
   onNak(): void {
     for (const receiver of this.#receivers) {
       receiver.quietReplyCount = 0;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. Runs in the
- * sender. A receiver id uses all 64 bits, so it is stored as two int32 words. It also knows from where receivers may
- * still ask for data. `StreamReceivers` turns their reports into the sender limit, and tells the conductor whether the
- * stream is connected.
+ * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. It also
+ * tracks the lowest position from which a receiver may still ask for data. A receiver id uses all 64 bits, so it is
+ * stored as two int32 words. Runs in the sender.
+ *
+ * `StreamReceivers` turns the receivers' reports into the sender limit, and tells the conductor whether the stream is
+ * connected.
  *
  * @hot
  */
@@ -25,7 +27,10 @@ export class ReceiverLiveness {
   #highWords = new Int32Array(INITIAL_CAPACITY);
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
   #positions = new Float64Array(INITIAL_CAPACITY);
-  /** The range of the last positions of receivers that are not tracked. A silent one may come back and send a NAK. */
+  /**
+   * The lowest and highest last position of the receivers that are not tracked. They matter because a silent receiver
+   * may come back and send a NAK.
+   */
   #lowestUntracked = Number.POSITIVE_INFINITY;
   #highestUntracked = Number.NEGATIVE_INFINITY;
   #count = 0;
@@ -59,7 +64,10 @@ export class ReceiverLiveness {
     this.#positions[index] = report.position;
   }
 
-  /** For a stream with one receiver: whoever reports has replaced those that fell silent. */
+  /**
+   * Forgets the positions of silent receivers. A stream with one receiver does so at each report, because the reporting
+   * receiver has replaced any earlier ones.
+   */
   forgetSilent(): void {
     this.#lowestUntracked = Number.POSITIVE_INFINITY;
     this.#highestUntracked = Number.NEGATIVE_INFINITY;
@@ -68,7 +76,8 @@ export class ReceiverLiveness {
   /**
    * Lowers `position` to the lowest position that a receiver has reported.
    *
-   * @param resendStart silent receivers below it can't be helped any more, and do not count.
+   * @param resendStart the lowest position that can still be resent. Silent receivers below it can't be repaired any
+   * more, and do not count.
    */
   lowerToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
     if (this.#highestUntracked < resendStart.value) {
@@ -170,10 +179,16 @@ export interface StreamReceiversOptions {
   readonly connectionTimeoutNs: number;
 }
 
-/** The only writer of the sender limit, and of what the conductor knows about the receivers of a stream. */
+/**
+ * Handles the receivers' reports for one stream. It is the only writer of the sender limit, and of the shared state
+ * that tells the conductor about the receivers.
+ */
 export class StreamReceivers {
   readonly liveness = new ReceiverLiveness();
-  /** What the conductor was last told. It follows `liveness` at each status message and each idle visit. */
+  /**
+   * Whether the stream has receivers, as last told to the conductor. It is updated from `liveness` at each status
+   * message, and each time that the stream is found idle.
+   */
   hasReceivers = false;
   readonly #isGroup: boolean;
   readonly #state: SharedPublicationState;
@@ -205,7 +220,8 @@ export class StreamReceivers {
     if (!this.#isGroup) {
       this.liveness.forgetSilent();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
-        this.#state.hasUnicastEos = report.isEndOfStream; // a later receiver needs the linger time again
+        // The flag can be cleared again, because a later receiver needs the linger time.
+        this.#state.hasUnicastEos = report.isEndOfStream;
       }
     }
     this.#limit.getInto(this.#cell);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The paths that receivers have opened to this driver. A publication with a `path-id` sends from the socket at which
- * that id has arrived, to the address from which it came. So it passes each NAT and firewall that the receiver has
- * passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
+ * that id arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the
+ * receiver's probes have passed. The receiver's half is receiver/path-keeper.ts. Runs in the sender. See ADR 276.
  *
  * @hot
  */
@@ -12,26 +12,40 @@ import { PATH_PROBE_INTERVAL_NS, routeIdOf } from '../channels/udp-channel.ts';
 import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 
-/** A path changes to another route when two probes have not arrived on its own. */
+/**
+ * A path may switch to another route after this time, in which two probes have failed to arrive on its current route.
+ */
 const SILENCE_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
-/** Anybody can open paths. One that is dropped for lack of room comes back with its next probe. */
+/**
+ * The most unused paths that are kept, since anybody can open paths. A path that is dropped for lack of room comes back
+ * with its next probe.
+ */
 export const MAX_UNUSED_PATHS = 16_384;
-/** Each new path makes the table look at this many old ones, so that silent ones go faster than new ones come. */
+/**
+ * For each new path, the table checks this many unused ones, so that silent paths are removed faster than new paths are
+ * added.
+ */
 const SWEEP_COUNT = 2;
 
-/** The way to one receiver. `User` is the endpoint whose publications take it. */
+/** The path to one receiver. `User` is the endpoint whose publications send along it. */
 export class ReplyPath<User> {
   readonly name: string;
-  /** The receiver's key. It is empty without keys. */
+  /** The name of the receiver's security key. It is empty if the channel uses no keys. */
   readonly keyName: string;
   readonly idLow: number;
   readonly idHigh: number;
   user: User | undefined = undefined;
-  /** Undefined until the receiver has called. */
+  /** The socket at which the receiver's probes arrive. Undefined until the receiver has made contact. */
   socket: DatagramSocket | undefined = undefined;
-  /** Undefined also after another receiver has got this address. */
+  /**
+   * The receiver's address. Undefined until it has made contact, and also after another receiver has taken this
+   * address.
+   */
   address: SocketAddress | undefined = undefined;
-  /** Stands for the address that the receiver has called. It may know this driver by several. */
+  /**
+   * Identifies the address to which the receiver sends its probes. A receiver may know this driver by several
+   * addresses.
+   */
   routeId = 0;
   heardNs = Number.NEGATIVE_INFINITY;
 
@@ -42,7 +56,10 @@ export class ReplyPath<User> {
     this.idHigh = Number(BigInt.asIntN(32, id >> 32n));
   }
 
-  /** Where to send. All keys share the socket, so it is undefined unless the receiver's own key is there now. */
+  /**
+   * The address to send to. Peers with different security keys share the socket, so this is undefined unless the
+   * current session at that address has the receiver's own key.
+   */
   get target(): SocketAddress | undefined {
     const { socket, address } = this;
     const isForeign = socket instanceof SecureSocket && address && socket.keyNameAt(address) !== this.keyName;
@@ -58,9 +75,9 @@ export class ReplyPath<User> {
 export class ReplyPaths<User> {
   readonly #now: CycleTime;
   readonly #byName = new Map<string, ReplyPath<User>>();
-  /** By address and port. One socket of a receiver has one path. */
+  /** The paths by the receiver's address and UDP port. Each socket of a receiver has one path. */
   readonly #bySource = new Map<string, Map<number, ReplyPath<User>>>();
-  /** The one to look at next is first. */
+  /** The paths that no endpoint uses, in the order in which `#sweep` checks them. */
   readonly #unused = new Set<ReplyPath<User>>();
 
   constructor(now: CycleTime) {
@@ -71,7 +88,7 @@ export class ReplyPaths<User> {
     return this.#byName.size;
   }
 
-  /** The path for a new endpoint. The receiver may call before or afterwards. @cold */
+  /** Returns the path for a new endpoint. The receiver may make contact before or after this call. @cold */
   take(keyName: string, id: bigint, user: User): ReplyPath<User> {
     const path = this.#named(keyName, id);
     path.user = user;
@@ -98,10 +115,10 @@ export class ReplyPaths<User> {
   }
 
   /**
-   * A control frame has arrived at a socket that accepts paths.
+   * Finds the endpoint for a control frame that has arrived at a socket that accepts paths, and updates the path.
    *
    * @param status the frame, if it is a status message.
-   * @returns the endpoint that the frame is for. A probe is for none.
+   * @returns the endpoint that the frame is for. Undefined for a probe.
    */
   route(socket: DatagramSocket, address: string, port: number, status?: StatusMessageFlyweight): User | undefined {
     const keyName = socket instanceof SecureSocket ? (socket.sender?.name ?? '') : '';
@@ -126,8 +143,11 @@ export class ReplyPaths<User> {
   }
 
   /**
-   * Whether a probe from another address moves the path. On the same route, a NAT has changed its mapping. A route to
-   * this socket's own address is better than one through a load balancer, but a stream stays on the one that works.
+   * Whether a probe from another address moves the path there. It does if the probe took the same route, because then a
+   * NAT has changed its mapping. It also does if the current route is silent.
+   *
+   * A direct route to this socket's address is preferred to one through a load balancer, but only while the path is
+   * unused, so that a running stream stays on a route that works.
    *
    * @cold
    */

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resends lost data in datagrams of up to an MTU, directly from the mapped terms. Runs in the sender. The range comes
- * from the network and is not trusted: only data that was sent before, that has not been cleaned, and that starts with
- * the header of the requested frame is resent.
+ * Resends lost data in datagrams of up to an MTU, directly from the mapped terms. Runs in the sender. The requested
+ * range comes from the network and is not trusted. Data is resent only if it was sent before, has not been cleaned, and
+ * starts with the header of the requested frame.
  *
- * Some paths drop long datagrams without notice (an MTU black hole). So a range that is requested again and again is
- * resent in short ones. A longer frame is sent alone. If that never arrives, the error log says so.
+ * Some network paths silently drop long datagrams (an MTU black hole). So a range that is requested again and again is
+ * resent in short datagrams. A frame that is too long for a short datagram is sent alone. If that frame never arrives,
+ * the error log says so.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -34,20 +35,21 @@ import { type NakRange, type Resend, RetransmitHandler } from './retransmit-hand
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/** Ordinary loss rarely takes this many retransmissions of one range. */
+/** After this many retransmissions of one range, short datagrams are used. Ordinary loss rarely needs so many. */
 const FULL_RESEND_COUNT = 3;
 /**
- * A receiver that hears nothing drops its image after 10 s. So one that asks for longer than this gets the heartbeats.
+ * A range counts as stuck once it has been requested for this long. A receiver that hears nothing drops its image after
+ * 10 s, so one that is still asking must be getting the heartbeats, though not the data.
  */
 const STUCK_RANGE_NS = 11_000_000_000;
-/** A range that nobody has asked for in this time is repaired. */
+/** A range counts as repaired if no receiver has asked for it in this time. */
 const REPAIRED_RANGE_NS = 2_000_000_000;
 
-/** Interval at which the conductor is told what no receiver needs any more. */
+/** How often the conductor is told the position below which no receiver needs the data any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
 /**
- * A group keeps this much for receivers that it does not know yet, such as one that merges a replay with the live
- * stream.
+ * A stream to a group keeps this many bytes for receivers that it does not know yet, such as one that merges a replay
+ * with the live stream.
  */
 const GROUP_RESEND_LENGTH = 256 * 1024;
 
@@ -71,7 +73,10 @@ export class LossRepair {
   readonly #resend: Resend;
   readonly #needed = new Int64Cell();
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
-  /** The start of one range that receivers ask for, when they last did, and when that would prove it stuck. */
+  /**
+   * One requested range is watched to see whether it is stuck. These fields hold its start, the time of the last NAK
+   * for it, and the time after which a further NAK means that it is stuck.
+   */
   #watchedTermId = 0;
   #watchedTermOffset = 0;
   readonly #watchedAtNs = new Int64Cell();
@@ -192,12 +197,12 @@ class Resender {
     this.#windowLength = resendWindowLength(log.termLength);
   }
 
-  /** Raises `start` to what is out of reach for every NAK. */
+  /** Raises `start` past the data that is too far behind the sender position to be resent for any NAK. */
   followSender(sent: Int64Cell): void {
     this.start.value = Math.max(this.start.value, sent.value - this.#windowLength);
   }
 
-  /** @param length within the term. */
+  /** Resends a range. @param length the length of the range, which must end within the term. */
   resend(termId: number, termOffset: number, length: number): void {
     const senderPosition = this.#senderPosition.getPlain();
     const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
@@ -247,7 +252,7 @@ class Resender {
     return available < 0 && -available <= maxLength ? this.#scanner.scan(term, offset, -available) : available;
   }
 
-  /** @param index of the range; -1 if it is new. */
+  /** Counts one retransmission of a range. @param index the range's index in `#starts`, or -1 if the range is new. */
   #count(index: number, start: number): void {
     if (index >= 0) {
       this.#resendCounts[index] = Math.min((this.#resendCounts[index] as number) + 1, FULL_RESEND_COUNT);

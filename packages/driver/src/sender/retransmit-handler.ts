@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Answers NAKs with retransmissions, after an optional delay. For a while it then ignores NAKs for the same data,
- * because they were sent before the retransmission arrived. Runs in the sender. A unicast stream has one action, which
- * each new NAK replaces. A group has a bounded pool. If the pool is full, the NAK is counted and dropped, and the
- * receiver repeats it.
+ * because they were sent before the retransmission arrived. Runs in the sender.
+ *
+ * Each retransmission in progress is an "action". A unicast stream has one action, which each new NAK replaces. A
+ * stream to a group has a limited number of actions. If all are in use, a NAK is counted and dropped, and the receiver
+ * repeats it.
  */
 import type { CycleTime } from '@aeron/core/internal';
 import type { FlowControl } from '../strategies/flow-control.ts';

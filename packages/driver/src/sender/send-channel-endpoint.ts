@@ -33,14 +33,17 @@ import type { SenderPublication } from './sender-publication.ts';
 import { type SenderShared, SenderStage } from './sender-shared.ts';
 import { TermRun } from './term-run.ts';
 
-/** Maximum number of control datagrams that one endpoint processes in a pass, unless it has more publications. */
+/**
+ * Maximum number of control datagrams that one endpoint processes in a pass. An endpoint with more publications than
+ * this may process one datagram for each publication.
+ */
 const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
 /** After this many retransmitted bytes, the remaining control datagrams of an endpoint wait for the next pass. */
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
 /** Parameters of an endpoint. */
 export interface SendChannelEndpointOptions extends SenderShared {
-  /** The work of its job. */
+  /** The function that the endpoint's job runs, to read control frames. */
   readonly poll: (endpoint: SendChannelEndpoint) => number;
   readonly paths: ReplyPaths<SendChannelEndpoint>;
   readonly endpointId: number;
@@ -62,11 +65,14 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly sockets: EndpointSockets;
   /** Reads the control socket. */
   readonly job: Job;
-  /** Those of the whole sender. */
+  /** The reply paths of the whole sender, which all endpoints share. */
   readonly paths: ReplyPaths<SendChannelEndpoint>;
   readonly acceptsPaths: boolean;
   isOpen = false;
-  /** Once its receiver has opened it, it takes the place of the own socket and of the channel's address. */
+  /**
+   * The reply path of a channel with a `path-id`. Once the receiver has opened the path, it is used instead of this
+   * endpoint's own socket and the channel's address.
+   */
   readonly #path: ReplyPath<SendChannelEndpoint> | undefined;
   readonly #publications: SenderPublication[] = [];
   readonly #publicationsByStream = new Map<number, Map<number, SenderPublication>>();
@@ -201,7 +207,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const lengthBefore = counters.retransmittedLength;
     const control = this.sockets.control;
     let bytesReceived = 0;
-    // Each publication adds status messages, and makes a pass longer.
+    // The limit grows with the number of publications, because each one adds status messages and makes a pass longer.
     const streamCount = this.acceptsPaths ? counters.publicationCount : this.#publications.length;
     const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, streamCount);
     for (let i = 0; i < limit; i++) {
@@ -244,7 +250,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     }
   }
 
-  /** No-op without keys. @cold */
+  /** Retries the handshakes with these addresses at once. Does nothing without security keys. @cold */
   hastenHandshakes(addresses: readonly SocketAddress[]): void {
     const { data } = this.sockets;
     if (data instanceof SecureSocket) {

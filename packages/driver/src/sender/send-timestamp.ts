@@ -19,7 +19,7 @@ import {
 import type { AtomicBuffer, Clock } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 
-// Local names, because reading a global takes microseconds in the context of a test.
+// These are local constants, because reading a global takes microseconds inside the test runner's context.
 const { floor, min } = Math;
 
 const TIMESTAMP_LENGTH = 8;
@@ -52,14 +52,17 @@ export class SendTimestamp {
     }
   }
 
-  /** The product of ms and 10^6 has more bits than a number holds, so it is made in parts of 16 and 32 bits. */
+  /**
+   * Writes the time in ns as an int64. The epoch ms times 10^6 has more bits than a number holds exactly, so the
+   * product is computed in parts of 16 and 32 bits.
+   */
   #putEpochNs(buffer: AtomicBuffer, offset: number): void {
     const epochMs = this.#clock.epochMs();
     const nanoTime = this.#clock.nanoTime();
     let ns = nanoTime - this.#anchorNs - (epochMs - this.#anchorMs) * NS_PER_MS;
     if (!(ns >= 0 && ns < NS_PER_MS)) {
-      // First call, or the clocks have drifted apart. A small excess stays at the end of the ms, so that time never
-      // goes back.
+      // This is the first call, or the two clocks have drifted apart. If the monotonic clock is only slightly ahead,
+      // use the last ns of the current ms, so that the time never goes back.
       ns = ns >= NS_PER_MS && ns < 2 * NS_PER_MS ? NS_PER_MS - 1 : 0;
       this.#anchorMs = epochMs;
       this.#anchorNs = nanoTime - ns;

@@ -24,11 +24,11 @@ export class SenderCounters {
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
   readonly silentAddresses: AtomicCounter;
-  /** Short sends of the sender. After a short send it polls the control sockets at once. */
+  /** The number of the sender's short sends. After a short send, the sender polls the control sockets at once. */
   shortSendCount = 0;
   /** Bytes of data and heartbeats in the current pass. */
   passLength = 0;
-  /** The publications of this sender. */
+  /** The number of publications in this sender. */
   publicationCount = 0;
   /** Retransmitted bytes since the start. Used to limit the retransmissions in one pass. */
   retransmittedLength = 0;

@@ -49,8 +49,8 @@ import { HEARTBEAT_INTERVAL_NS, Heartbeats, StreamFrames } from './stream-frames
 import type { StreamOutput } from './stream-output.ts';
 
 /**
- * Interval at which an idle stream checks the timeouts of its receivers, if it is visited. Else it does so with its
- * heartbeats.
+ * How often an idle stream that is polled checks the timeouts of its receivers. A stream that is not polled checks them
+ * when it sends a heartbeat.
  */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
 
@@ -99,13 +99,13 @@ export class SenderPublication {
   readonly #reportStepLength: number;
   /** Undefined once the conductor knows of the first receiver. */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
-  /** Until this time a visit looks only for new data, unless a control frame arrives. */
+  /** Until this time, `doWork` only looks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   /** Bytes sent since the conductor was last woken. */
   #unreportedLength = 0;
   /**
-   * Whether no data can be sent before a control frame arrives. Then a pass saves the look into the log, which misses
-   * the caches.
+   * Whether no data can be sent until a control frame arrives. A pass can then skip reading the log, which would cause
+   * a cache miss.
    */
   #isMute = false;
 
@@ -151,12 +151,13 @@ export class SenderPublication {
   /** @returns bytes of data and heartbeats sent. */
   doWork(now: CycleTime): number {
     const dataSender = this.#dataSender;
-    // A job that polls comes here in each pass, and there may be thousands of idle streams.
+    // Return early if there is nothing to do. A polling job runs in every pass, and there may be thousands of idle
+    // streams.
     if (this.#job.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
       return 0;
     }
     if (this.output.endpoint.acceptsPaths) {
-      return 0; // it only holds the socket
+      return 0; // such a publication only keeps the socket open
     }
     if (!this.output.endpoint.isOpen) {
       this.#job.poll();
@@ -196,7 +197,7 @@ export class SenderPublication {
     return bytesSent;
   }
 
-  /** A visit that has sent no data. @returns the bytes of a heartbeat. */
+  /** Does the work of a pass in which no data was sent. @returns the bytes sent for a heartbeat, or 0. */
   #onIdle(now: CycleTime): number {
     const followsSpies = this.#setup.followsSpies(now);
     let bytesSent = 0;
@@ -229,7 +230,7 @@ export class SenderPublication {
     if (mustPoll) {
       job.poll();
     }
-    // A time in the past belongs to a frame that is not sent at present.
+    // A heartbeat time in the past means that heartbeats are not being sent at present, so wait a whole interval.
     let dueNs = heartbeatNs < now.ns ? now.ns + HEARTBEAT_INTERVAL_NS : heartbeatNs;
     if (this.#setup.quietUntilNs >= now.ns) {
       dueNs = Math.min(dueNs, this.#setup.quietUntilNs);
@@ -242,8 +243,9 @@ export class SenderPublication {
   }
 
   /**
-   * Whether the position of a status message is plausible: within half a term of the sender position, or in data that
-   * waits to be sent. A receiver gets there by the replay of a spy's recording. See ADR 130.
+   * Whether the position of a status message is plausible. It must be within half a term of the sender position, or
+   * within data that is published but not sent yet. A receiver can reach such data by replaying a spy's recording. See
+   * ADR 130.
    */
   isPositionPlausible(report: ReceiverReport): boolean {
     this.#position.getInto(cell);
@@ -313,7 +315,10 @@ export class SenderPublication {
     this.#receipts.round?.onRttReply(buffer.getInt32(at), buffer.getInt32(at + 4));
   }
 
-  /** Called when the driver closes. Receivers of a stream that has ended need not wait for a timeout. @cold */
+  /**
+   * Announces the end of the stream when the driver closes, so that its receivers need not wait for a timeout. It does
+   * so only if the stream has ended. @cold
+   */
   sendLastHeartbeats(): void {
     if (this.#receipts.isDeliveredAtClose && this.#receivers.hasReceivers && this.output.endpoint.isOpen) {
       this.#heartbeats.sendLast();

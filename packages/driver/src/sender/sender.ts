@@ -45,7 +45,9 @@ export class Sender implements Agent {
   readonly #events: DriverEvents;
   readonly #wakes: StreamWakes;
   readonly #onCommand: (command: SenderCommand) => void;
-  /** Whether this pass reads the control sockets. Undefined until the first of them asks. */
+  /**
+   * Whether this pass reads the control sockets. Undefined until the job of the first control socket runs in the pass.
+   */
   #isPollDue: boolean | undefined = undefined;
   #shortSendsBefore = 0;
   #passesSincePoll = 0;
@@ -128,7 +130,10 @@ export class Sender implements Agent {
     return workCount;
   }
 
-  /** A thread that polls saves system calls while it sends: it reads the control sockets only in some passes. */
+  /**
+   * Reads the control socket of an endpoint. A thread that polls does so only in some passes while it is sending, to
+   * save system calls.
+   */
   #poll(endpoint: SendChannelEndpoint): number {
     const { now } = this.schedule;
     this.#isPollDue ??= this.schedule.watches?.isWoken === true || this.#takePollTurn(now);
@@ -149,7 +154,7 @@ export class Sender implements Agent {
     return isDue;
   }
 
-  /** A failing stream or socket does not affect others. @cold */
+  /** Reports the error of a stream or a socket, at a limited rate. The other streams and sockets keep running. @cold */
   #onError(error: unknown): void {
     const nowNs = this.schedule.now.ns;
     if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {

@@ -48,11 +48,16 @@ const NO_CORRELATION = -1;
 
 /** Idle time after which a heartbeat is sent. */
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
-/** While a stream stays idle, that time doubles up to this one for each publication of the driver. See ADR 206. */
+/**
+ * While a stream stays idle, its heartbeat interval doubles. It grows up to this time multiplied by the number of the
+ * driver's publications. See ADR 206.
+ */
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
 const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
-/** A closing driver can't repeat the end of a stream later, so it sends several copies. */
+/**
+ * How many end-of-stream heartbeats a closing driver sends. It sends several, because it can't repeat a lost one later.
+ */
 const LAST_HEARTBEAT_COUNT = 5;
 
 export interface StreamFramesOptions {
@@ -128,9 +133,9 @@ export class StreamFrames {
   }
 
   /**
-   * Returns a round-trip measurement. The processing delay is reported as 0.
+   * Replies to a round-trip measurement. The processing delay is reported as 0.
    *
-   * @returns whether it was sent whole.
+   * @returns whether the whole frame was sent.
    */
   sendRttReply(request: RttMeasurementFlyweight): boolean {
     this.#rtt.flags = 0;
@@ -182,7 +187,7 @@ export class Heartbeats {
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
       this.#counters.onShortSend();
     }
-    // A receiver that is yet to join, or to learn of the end, needs the heartbeats at their full rate.
+    // Keep the full heartbeat rate while a receiver may still have to join, or to learn that the stream has ended.
     const mayStretch = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
     const stretchedNs = Math.min(
       2 * this.#intervalNs,
@@ -197,7 +202,8 @@ export class Heartbeats {
   }
 
   /**
-   * Sends a heartbeat and an RTT request, which make receivers tell what they have. The next heartbeat stays due.
+   * Sends a heartbeat and an RTT request, which make receivers report what they have received. The time of the next
+   * regular heartbeat does not change.
    *
    * @cold
    */

@@ -15,7 +15,7 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 export const NO_COUNTER = -1;
 /** `destinationId` for the endpoint itself instead of one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
-/** Commands that an agent handles in one pass, so that its other work is not delayed. */
+/** The most commands that an agent handles in one pass. The limit keeps commands from delaying its other work. */
 export const COMMAND_DRAIN_LIMIT = 1;
 
 /** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
@@ -78,7 +78,10 @@ export type SenderCommand =
       readonly kind: 'remove-send-destination';
       readonly endpointId: number;
       readonly uri: string;
-      /** Resolved from the URI, because the destination can have been added with another name. */
+      /**
+       * The address that the URI resolves to. It is needed because the destination may have been added under another
+       * name.
+       */
       readonly address?: SocketAddress | undefined;
     }
   | { readonly kind: 'remove-send-destination-by-id'; readonly endpointId: number; readonly destinationId: number }
@@ -106,7 +109,7 @@ export interface ImageSetup extends EndpointSession {
   readonly identity: Identity;
 }
 
-/** What the sender of a SETUP is told, and where. */
+/** The reason for refusing a SETUP, and the address to which that refusal is sent. */
 export interface ImageRefusal extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
   readonly reason: string;
 }
@@ -133,10 +136,10 @@ export type ReceiverCommand =
   /** `sessionId` undefined: all sessions. */
   | ({ readonly kind: 'add-interest' } & EndpointSession<number | undefined>)
   | ({ readonly kind: 'remove-interest' } & EndpointSession<number | undefined>)
-  /** For a subscription to one session with explicit control. */
+  /** Requests a SETUP, for a subscription to one session whose channel has an explicit control address. */
   | ({ readonly kind: 'request-setup' } & EndpointSession)
   | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
-  /** Answer to `create-image` if there is no image. */
+  /** The answer to `create-image` if the conductor has not created the image. */
   | ({ readonly kind: 'image-refused'; readonly refusal?: ImageRefusal } & EndpointSession)
   | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
   | {
@@ -216,7 +219,7 @@ export type ConductorCommand =
       readonly errorCode: number;
       readonly message: string;
     }
-  /** An RSP_SETUP frame for a publication with requests. */
+  /** An RSP_SETUP frame has arrived for a publication that sends requests. */
   | {
       readonly kind: 'response-setup';
       readonly responseCorrelationId: number;
@@ -255,12 +258,12 @@ export type NativeResourceCommand =
       readonly kind: 'resolve-channel';
       readonly requestId: number;
       readonly uri: string;
-      /** Of a multi-destination subscription. */
+      /** Whether the channel is a destination of a multi-destination subscription. */
       readonly isDestination: boolean;
     }
   /** Resolves `host:port`. */
   | ({ readonly kind: 'resolve-address'; readonly requestId: number } & AddressRequest)
-  /** Has no answer. A deletion is retried until it succeeds. */
+  /** Deletes a log file. The command has no answer, and the deletion is retried until it succeeds. */
   | { readonly kind: 'free-log'; readonly log: LogId };
 
 /** Native-resource agent → conductor. */

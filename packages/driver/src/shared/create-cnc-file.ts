@@ -67,7 +67,7 @@ export function signalReady(cnc: CncFile, toDriver: ManyToOneRingBuffer, clock: 
 /**
  * Notifies the clients that the driver has stopped, and unmaps the file.
  *
- * @param isRemoved a file without a name can't be synced.
+ * @param isRemoved whether the file has been deleted, in which case it can't be synced.
  */
 export function signalShutdown(cnc: CncFile, toDriver: ManyToOneRingBuffer, isRemoved = false): void {
   toDriver.putConsumerHeartbeatTimeMs(NO_HEARTBEAT);

@@ -62,7 +62,10 @@ const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
   'from-receiver': 'conductor',
 };
 
-/** The queues between threads. From now on commands and streams wake the thread that they are for. */
+/**
+ * Creates the queues between threads. After this call, a command or a stream's progress wakes the thread that must
+ * handle it.
+ */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
   signalStreamWakes(stateMemory, wakeFile);
   return new RingQueues<QueueContents>(memory, (name) => namedWaitQueue(wakeFile, RECEIVING_AGENTS[name]));
@@ -78,7 +81,7 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
   #explanations: Explanations | undefined;
 
-  /** @param role of the sending agent, for error messages. @param job that flushes the outbox. */
+  /** @param role the name of the sending agent, for error messages. @param job the job that flushes the outbox. */
   constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, job: Job) {
     super(conductor, () => void failedOffers.increment());
     this.retriesIn(job);
@@ -86,8 +89,8 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   }
 
   /**
-   * Sends an error for the error log. If `isRepeated`, the error will occur again and is dropped while the queue is
-   * full.
+   * Sends an error to the conductor, for the error log. `isRepeated` means that the error will occur again, so it may
+   * be dropped while the queue is full.
    */
   onError(error: unknown, isRepeated = false): void {
     const command: ConductorCommand = { kind: 'agent-error', role: this.#role, ...errorToData(error) };
@@ -98,7 +101,7 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
     }
   }
 
-  /** Explains the packet if it comes from a driver with transport security. */
+  /** Logs an explanation if an invalid packet is a handshake from a driver with transport security. */
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
       this.#explanations ??= new Explanations((error) => this.onError(error, true));

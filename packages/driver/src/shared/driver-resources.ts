@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The resources that the agents of a driver get when they are created. A record never changes afterwards.
+ * The resources that the agents of a driver get when they are created. These objects never change afterwards.
  *
- * Agents in the same thread share a record. Each further thread has its own, with the same mapped files and shared
- * memory. So agents must exchange data only through that memory and the queues, not through other objects in these
- * records.
+ * Agents in the same thread share one resources object. Each further thread has its own, with the same mapped files and
+ * shared memory. So agents must exchange data only through that memory and the queues, and not through any other object
+ * in their resources.
  */
 
 import type {
@@ -25,7 +25,7 @@ import type { LossReport } from '../status/loss-report.ts';
 import type { LimitCounters, SystemCounters } from '../status/system-counters.ts';
 import type { DriverSuppliers, TerminationValidator } from './driver-suppliers.ts';
 
-/** For every agent. */
+/** The resources that every agent gets. */
 export interface AgentResources {
   /** The resolved settings. */
   readonly config: DriverConfig;
@@ -35,23 +35,23 @@ export interface AgentResources {
   /** The counters in the mapped CnC file. Only the conductor allocates counters. */
   readonly counters: CounterMemory;
   readonly resolverCounterIds: ResolverCounterIds;
-  /** Undefined for a driver without keys. */
+  /** Undefined for a driver without security keys. */
   readonly security?: SharedSecurity | undefined;
   /** One slot for each publication and image; see shared-state/. */
   readonly stateMemory: SharedArrayBuffer;
-  /** Undefined if nobody can be woken on this platform. */
+  /** Undefined if this platform can't wake sleeping threads. */
   readonly wakeFile?: WakeFile | undefined;
   /**
    * Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws.
    */
   readonly onError: ErrorHandler;
-  /** Prints a text for the operator that is no error. */
+  /** Prints a message for the operator that is not an error. */
   readonly notice: (text: string) => void;
   /** Event logging of this thread. */
   readonly events: DriverEvents;
 }
 
-/** For the conductor. */
+/** The resources that the conductor gets. */
 export interface DriverResources extends AgentResources {
   /** Commands from clients. The conductor is the only consumer, and writes the heartbeat. */
   readonly toDriver: ManyToOneRingBuffer;
@@ -66,8 +66,8 @@ export interface DriverResources extends AgentResources {
   /** Updates system counters 26 and 27. Called once per duty cycle of the conductor. */
   readonly conductorDutyCycle: DutyCycleTracker;
   readonly validateTermination: TerminationValidator;
-  /** Called for each allowed termination request. Returns at once; the driver closes later. */
   /** Whether the CnC file is no longer where clients look for it. The path may belong to another driver then. */
   readonly isDirectoryRemoved?: () => boolean;
+  /** Called for each allowed termination request. It returns at once; the driver closes later. */
   readonly onTerminationRequested: () => void;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The resources of sender and receiver: ports, queues, shared memory and settings. None of them is tied to a thread, so
- * an agent gets the same record in its own thread and in the conductor's.
+ * The resources of sender and receiver: platform interfaces, queues, shared memory and settings. None of them is tied
+ * to a thread, so an agent gets the same resources whether it runs in its own thread or in the conductor's.
  */
 import type {
   AgentInbox,
@@ -24,7 +24,7 @@ import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-c
 interface NetworkResources<Command, Config> extends ScheduleDependencies {
   readonly clock: Clock;
   readonly datagrams: Datagrams;
-  /** Undefined for a driver without keys. */
+  /** Undefined for a driver without security keys. */
   readonly security?: TransportSecurity | undefined;
   readonly mapper: FileMapper;
   readonly inbox: AgentInbox<Command>;

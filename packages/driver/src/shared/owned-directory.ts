@@ -1,27 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who owns the directory of a driver. The owner locks a file in it. The operating system releases that lock however the
- * thread ends, and all containers see it. The file says whether the directory is to be deleted after its driver. See
- * ADR 178.
+ * Ownership of a driver's directory. The owner locks a file in the directory. The operating system releases that lock
+ * however the thread ends, and the lock is visible to all containers. The file's content says whether the directory is
+ * to be deleted when its driver ends. See ADR 178.
  */
 import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
 
 export const LOCK_FILE = 'driver.lock';
-/** Belongs to the file system, if the directory is a mount point. */
+/** An entry that belongs to the file system rather than the driver. It exists if the directory is a mount point. */
 export const LOST_AND_FOUND = 'lost+found';
 
 /** Contents of the lock file. It is empty until its driver has taken over the directory. */
 const KEPT = Buffer.from('kept\n');
 const TEMPORARY = Buffer.from('temporary\n');
-/** The names of `randomAeronDirectory`. No later driver is started in such a directory. */
+/**
+ * Matches the suffix of the names that `randomAeronDirectory` makes. No later driver is started in such a directory.
+ */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
- * Why an empty directory can't be deleted although nothing is wrong: it is a mount point, or its parent is not ours.
+ * The error codes with which deleting an empty directory may fail although nothing is wrong: the directory is a mount
+ * point, or its parent is not writable for this process.
  */
 const FIXED_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
 
-/** `unknown`: there was none, it was of another implementation, or the file system has no locks. */
+/**
+ * The state of the directory's previous driver. `unknown` means that there was none, that it was another Aeron
+ * implementation, or that the file system has no locks.
+ */
 export type LastDriver = 'active' | 'ended' | 'unknown';
 
 export class OwnedDirectory {
@@ -51,11 +57,14 @@ export class OwnedDirectory {
       if (!isRemoved(files, lock)) {
         return new OwnedDirectory(files, path, lock, result === 'locked' && lock.length() > 0 ? 'ended' : 'unknown');
       }
-      lock.close(); // its last owner has just deleted it
+      lock.close(); // the previous owner has just deleted the file, so try again
     }
   }
 
-  /** Does `release` for a driver in another thread of this process, which gets no chance to when the process exits. */
+  /**
+   * Calls `release` on behalf of a driver in another thread of this process. That thread gets no chance to do so when
+   * the process exits.
+   */
   static releaseForThread(files: Files, path: string): void {
     ignoringErrors(() => {
       const lock = files.open(`${path}/${LOCK_FILE}`, 'read');
@@ -86,11 +95,11 @@ export class OwnedDirectory {
   }
 
   /**
-   * Deletes the directory if it is temporary, else only the logs. A directory that was removed may be that of another
-   * driver now, and stays. Idempotent.
+   * Deletes the directory if it is temporary, and otherwise only the logs. If the directory was removed meanwhile, its
+   * path may now belong to another driver, so nothing is deleted. Idempotent.
    *
-   * @param hasStarted false deletes the directory in any case: a CnC file without version would make other drivers
-   * wait.
+   * @param hasStarted whether the driver has started. If not, even a permanent directory is deleted, because a CnC file
+   * without a version would make other drivers wait.
    */
   release(hasStarted = true): void {
     if (this.#isReleased) {
@@ -117,7 +126,10 @@ export class OwnedDirectory {
   }
 }
 
-/** The directory stays, with its mode. The lock file goes last, so that an interrupted deletion is completed later. */
+/**
+ * Deletes the content of a directory, and keeps the directory and its permissions. The lock file is deleted last, so
+ * that an interrupted deletion is completed later.
+ */
 export function emptyDirectory(files: Files, path: string): void {
   deleteContent(files, path);
   files.deleteTree(`${path}/${LOCK_FILE}`);
@@ -126,7 +138,7 @@ export function emptyDirectory(files: Files, path: string): void {
 /** Deletes a directory, or empties it if it can't be deleted. */
 export function deleteDirectory(files: Files, path: string, lock?: OpenFile): void {
   emptyDirectory(files, path);
-  lock?.close(); // Windows keeps the name of an open file
+  lock?.close(); // Windows keeps a deleted file's name while the file is open
   try {
     if (files.list(path).length === 0) {
       files.deleteTree(path);
@@ -153,7 +165,8 @@ export function removeAbandonedDirectories({ files, host }: Pick<Platform, 'file
 
 function removeIfAbandoned(files: Files, path: string): void {
   const lockPath = `${path}/${LOCK_FILE}`;
-  // The length is checked first, because a driver that is just starting must find its lock free.
+  // Check the lock file's length before trying the lock, because a driver that is just starting must find its lock
+  // free.
   const isOwn = files.canonical(lockPath) === lockPath && files.isOfOtherUser?.(path) !== true;
   if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
     return;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates an empty directory for the driver. If it exists: checks that no other driver is active in it, saves the error
- * log of the last one, and empties it. Runs in the event loop of the caller, before all threads of the driver.
+ * Creates an empty directory for the driver. If the directory exists, this module checks that no other driver is active
+ * in it, saves the error log of the previous driver, and empties the directory. Runs in the event loop of the caller,
+ * before any thread of the driver starts.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -57,10 +58,16 @@ const OWN_ENTRIES: ReadonlySet<string> = new Set([
 
 const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
 
-/** By default a driver denies the request of `driver-tool terminate`. */
+/**
+ * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
+ * `driver-tool terminate`.
+ */
 const ACTIVE_HINT = 'stop it (send SIGTERM to that process), or use another directory for this one (aeron.dir)';
 
-/** The process id alone proves nothing, because the process can be in another container. */
+/**
+ * The advice when the heartbeat of another driver is recent, but its process can't be found. That does not prove a
+ * crash, because the process may run in another container.
+ */
 function killedHint(driverTimeoutMs: number): string {
   const wait = `try again in ${formatDurationNs(driverTimeoutMs * NS_PER_MS)}, when its heartbeat has expired`;
   return `no such process here. If it has crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
@@ -76,10 +83,12 @@ export interface Preparation {
 }
 
 /**
+ * Creates or empties the driver's directory, and locks it.
+ *
  * @returns the directory, empty except for its lock. The caller must release it.
  * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the
- * directory belongs to another version or is damaged; FILE_ACCESS; STORAGE_SPACE. The reason of the signal if it was
- * aborted.
+ * directory belongs to another version or is damaged; FILE_ACCESS; STORAGE_SPACE. If the signal is aborted, the
+ * function throws the signal's reason.
  */
 export async function prepareDirectory(
   platform: DriverActivityPlatform,
@@ -98,7 +107,7 @@ export async function prepareDirectory(
       preparation.notice(`WARNING: ${path} exists`);
     }
     onFiles(path, 'delete', () => refuseOtherFiles(files, path));
-    // Whoever owns a directory can replace the files in it.
+    // A directory of another user is deleted and created again, because its owner could replace the driver's files.
     const isForeign = files.isOfOtherUser?.(path) === true;
     if (isForeign && !config.dirDeleteOnStart) {
       await inspectOldDriver(platform, config, preparation, 'unknown');
@@ -120,7 +129,10 @@ export async function prepareDirectory(
   }
 }
 
-/** Protects the user's files from a wrong aeron.dir. */
+/**
+ * Throws if the directory has files that are not a driver's, and no cnc.dat. So a wrong aeron.dir does not make the
+ * driver delete the user's files.
+ */
 function refuseOtherFiles(files: Files, directory: string): void {
   const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
   if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
@@ -130,8 +142,8 @@ function refuseOtherFiles(files: Files, directory: string): void {
 }
 
 /**
- * Refuses a driver that is active, and saves the errors of one that is not. Only where the lock tells nothing, the
- * heartbeat decides.
+ * Throws if another driver is active in the directory, and otherwise saves the error log of the previous driver. The
+ * directory's lock tells whether a driver is active. The driver's heartbeat is used only if the lock gives no answer.
  */
 async function inspectOldDriver(
   platform: DriverActivityPlatform,
@@ -179,21 +191,21 @@ async function mapOldCncFile(
 }
 
 /**
- * Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing
- * there.
+ * Writes the error log of the previous driver to a file next to the directory. With `dirDeleteOnShutdown` the driver
+ * must leave no files behind, so the errors are printed instead.
  */
 function saveErrors(platform: DriverActivityPlatform, config: DriverConfig, cnc: CncFile, notice: Notice): void {
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);
   if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
-    // An old stack at a start looks like a new crash.
+    // The stack traces are removed, because an old trace that is printed at the start would look like a new crash.
     const text = report.text.replace(/^\s+at .*\n/gm, '');
     notice(`WARNING: the last driver in ${directory} has logged these errors:\n${text}`);
   } else if (report.distinctErrorCount > 0) {
     try {
       notice(`WARNING: Existing errors saved to: ${saveErrorText(platform, directory, report.text)}`);
     } catch {
-      // Around a mount point, the file system is often read-only.
+      // Print the errors instead. If the directory is a mount point, its parent directory is often read-only.
       notice(`WARNING: Existing errors can't be saved next to: ${directory}\n${report.text}`);
     }
   }

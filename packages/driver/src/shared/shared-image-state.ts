@@ -53,12 +53,12 @@ const RECEIVED_LENGTH_OFFSET = 124;
 const GAP_TERM_OFFSET_OFFSET = 4;
 const GAP_LENGTH_OFFSET = 8;
 
-/** The received bytes of an image are counted up to here, so that the count stays a small integer. */
+/** The count of an image's received bytes stops at this value, so that the count stays a small integer. */
 export const MAX_COUNTED_LENGTH = 2 ** 28;
 
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
-/** Result of reading values that are being written. */
+/** What a read method returns if the other thread was writing the values at that moment. */
 export const IN_CHANGE = -1;
 
 const cell = new Int64Cell();
@@ -94,16 +94,17 @@ export class SharedImageState {
   }
 
   /**
-   * Version of the fields of the conductor. Read it before the fields.
+   * Returns the change number of all fields that the conductor writes. Read it before those fields.
    *
-   * @param seen the last result. While the version does not change, this is a plain load.
+   * @param seen the result of the previous call. While the number stays the same, the method needs only a non-atomic
+   * load.
    */
   conductorChange(seen: number): number {
     const at = this.#start + CONDUCTOR_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
   }
 
-  /** Version of the fields of the receiver, except times and counts. */
+  /** Returns the change number of the fields that the receiver writes. It does not cover times and counts. */
   receiverChange(seen: number): number {
     const at = this.#start + RECEIVER_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
@@ -171,7 +172,7 @@ export class SharedImageState {
     return true;
   }
 
-  /** Conductor: sets a gap, for which the receiver sends a NAK, or which it fills if the stream is unreliable. */
+  /** Conductor: sets a gap. The receiver sends a NAK for the gap, or fills it if the stream is unreliable. */
   scheduleLoss(termId: number, termOffset: number, length: number): void {
     const change = this.#begin(LOSS_BEGIN_OFFSET);
     this.#buffer.putInt32(this.#start + LOSS_TERM_ID_OFFSET, termId);
@@ -181,7 +182,10 @@ export class SharedImageState {
     this.#notifyReceiver();
   }
 
-  /** Receiver: as `readStatusMessage`, for the gap from `scheduleLoss`. */
+  /**
+   * Receiver: reads the gap from `scheduleLoss` into `lossTermId`, `lossTermOffset` and `lossLength`. The result is the
+   * same as for `readStatusMessage`.
+   */
   readLoss(): number {
     const change = this.#buffer.getInt32Volatile(this.#start + LOSS_END_OFFSET);
     const termId = this.#buffer.getInt32Volatile(this.#start + LOSS_TERM_ID_OFFSET);
@@ -215,8 +219,8 @@ export class SharedImageState {
   }
 
   /**
-   * Writer: conductor. The image lingers or is done, so the receiver must release it. A plain load, because nothing
-   * that is read later depends on it.
+   * Writer: conductor. True if the image lingers or is done, so the receiver must release it. A non-atomic load is
+   * enough, because no later read depends on this flag.
    */
   get isClosing(): boolean {
     return this.#buffer.getInt32(this.#start + IS_CLOSING_OFFSET) === 1;
@@ -235,7 +239,7 @@ export class SharedImageState {
     storeInt64ReleaseCell(this.#buffer, (this.#start + RESERVED_POSITION_OFFSET) >> 3, cell);
   }
 
-  /** Writer: receiver. Bytes of the datagrams of the stream, up to `MAX_COUNTED_LENGTH`. */
+  /** Writer: receiver. The total length of the stream's received datagrams. Counting stops at `MAX_COUNTED_LENGTH`. */
   get receivedLength(): number {
     return this.#buffer.getInt32Volatile(this.#start + RECEIVED_LENGTH_OFFSET);
   }
@@ -243,7 +247,7 @@ export class SharedImageState {
     this.#buffer.putInt32Release(this.#start + RECEIVED_LENGTH_OFFSET, length);
   }
 
-  /** Writer: receiver. */
+  /** Writer: receiver. When the last packet of the stream arrived. */
   get lastPacketTimeNs(): number {
     return this.#buffer.getInt64Volatile(this.#start + LAST_PACKET_TIME_OFFSET);
   }
@@ -265,7 +269,7 @@ export class SharedImageState {
     storeInt64ReleaseCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, cell);
   }
 
-  /** Writer: receiver. The log's metadata has the position of the end. */
+  /** Writer: receiver. True if the stream has ended. The end position is in the log's metadata. */
   get isEndOfStream(): boolean {
     return this.#flag(IS_EOS_OFFSET);
   }
@@ -304,7 +308,10 @@ export class SharedImageState {
     this.#buffer.putInt32Release(this.#start + TRANSPORT_COUNT_OFFSET, value);
   }
 
-  /** Writer: receiver. The position of its last status message. It inserts no packets below it. */
+  /**
+   * Writer: receiver. The position in the receiver's last status message. The receiver inserts no packets below this
+   * position.
+   */
   get sentSmPosition(): number {
     return this.#buffer.getInt64Volatile(this.#start + SENT_SM_POSITION_OFFSET);
   }
@@ -313,7 +320,10 @@ export class SharedImageState {
     storeInt64ReleaseCell(this.#buffer, (this.#start + SENT_SM_POSITION_OFFSET) >> 3, position);
   }
 
-  /** Writer: receiver. It ignores further packets, because there are no subscriptions or the image timed out. */
+  /**
+   * Writer: receiver. True if the receiver ignores further packets, because there are no subscriptions or the image has
+   * timed out.
+   */
   get isDeactivated(): boolean {
     return this.#flag(IS_DEACTIVATED_OFFSET);
   }
@@ -328,12 +338,12 @@ export class SharedImageState {
 
   #begin(offset: number): number {
     const change = (this.#buffer.getInt32(this.#start + offset) + 1) | 0;
-    // An atomic read-modify-write, so that on Arm too none of the following stores can pass it.
+    // The increment is an atomic read-modify-write, so that no later store can be reordered before it, even on Arm.
     this.#buffer.getAndAddInt32(this.#start + offset, 1);
     return change;
   }
 
-  /** Call it after the values were written. */
+  /** Increments the conductor's change number and wakes the receiver. Call it after writing the values. */
   #notifyReceiver(): void {
     this.#increment(CONDUCTOR_CHANGE_OFFSET);
     this.#receiver.wake(this.#index);

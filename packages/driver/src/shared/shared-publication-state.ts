@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The state that the conductor's and the sender's half of a network publication share, in one slot of shared memory.
- * Each field has one writer. Positions and limits are counters, not part of this.
+ * Each field has one writer. The publication's positions and limits are not stored here, but in counters.
  */
 import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import type { StateSlot } from './state-table.ts';
@@ -16,7 +16,7 @@ const IS_END_OF_STREAM_OFFSET = 68;
 const IS_REVOKED_OFFSET = 72;
 const MAX_SPY_POSITION_OFFSET = 80;
 
-/** Bits of one word, because the conductor reads it in every duty cycle. */
+/** These flags are bits of one word, so that the conductor reads both with one load in every duty cycle. */
 const HAS_RECEIVERS = 1;
 const HAS_REQUIRED_RECEIVERS = 2;
 const ALL_RECEIVERS = HAS_RECEIVERS | HAS_REQUIRED_RECEIVERS;
@@ -58,7 +58,10 @@ export class SharedPublicationState {
     this.#setReceivers(HAS_REQUIRED_RECEIVERS, value);
   }
 
-  /** Both of the above. A plain load, because nothing that is read later depends on it. */
+  /**
+   * Whether both `hasReceivers` and `hasRequiredReceivers` are true. A non-atomic load is enough, because no later read
+   * depends on the result.
+   */
   get isReceived(): boolean {
     return this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET) === ALL_RECEIVERS;
   }
@@ -71,7 +74,7 @@ export class SharedPublicationState {
     this.#setFlag(HAS_UNICAST_EOS_OFFSET, value);
   }
 
-  /** Writer: sender. It resends nothing below this position any more. */
+  /** Writer: sender. The sender no longer resends data below this position. */
   get resendStartPosition(): number {
     return this.#buffer.getInt64Volatile(this.#start + RESEND_START_POSITION_OFFSET);
   }
@@ -80,7 +83,7 @@ export class SharedPublicationState {
     storeInt64ReleaseCell(this.#buffer, (this.#start + RESEND_START_POSITION_OFFSET) >> 3, position);
   }
 
-  /** Writer: sender. How many of the publishers' requests for receipts it has answered. */
+  /** Writer: sender. The number of the publishers' receipt requests that the sender has answered. */
   get answeredRequestCount(): number {
     return this.#buffer.getInt32Volatile(this.#start + ANSWERED_REQUEST_COUNT_OFFSET);
   }
@@ -88,7 +91,7 @@ export class SharedPublicationState {
     this.#buffer.putInt32Release(this.#start + ANSWERED_REQUEST_COUNT_OFFSET, value);
   }
 
-  /** Writer: conductor. */
+  /** Writer: conductor. Whether spies read the publication. */
   get hasSpies(): boolean {
     return this.#flag(HAS_SPIES_OFFSET);
   }
@@ -105,7 +108,7 @@ export class SharedPublicationState {
     this.#setFlag(IS_END_OF_STREAM_OFFSET, value);
   }
 
-  /** Writer: conductor. */
+  /** Writer: conductor. Whether the publication was revoked. */
   get isRevoked(): boolean {
     return this.#flag(IS_REVOKED_OFFSET);
   }

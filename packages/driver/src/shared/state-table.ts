@@ -9,21 +9,29 @@ const STATE_SLOT_LENGTH = 128;
 /** Maximum number of publications and images. */
 export const STATE_SLOT_COUNT = 65536;
 
-/** Maximum number of gaps of an image between conductor and receiver, and so of NAKs per duty cycle. A power of two. */
+/**
+ * The maximum number of gaps per image that can be queued from the conductor to the receiver. This also limits the
+ * image's NAKs per duty cycle. Must be a power of two.
+ */
 export const GAP_RING_CAPACITY = 16;
-/** Term id, term offset, length. */
+/** An entry of the gap ring has three int32 fields: term id, term offset and length. */
 export const GAP_ENTRY_LENGTH = 12;
 const GAP_RING_LENGTH = GAP_ENTRY_LENGTH * GAP_RING_CAPACITY;
 
-/** The agents that have a half of a stream. Each has an area for its wake-ups: see stream-wakes.ts. */
+/**
+ * The agents that each run one half of a stream. Each agent has a memory area for its wake-ups: see stream-wakes.ts.
+ */
 export const STREAM_AGENTS = ['conductor', 'sender', 'receiver'] as const;
 export type StreamAgent = (typeof STREAM_AGENTS)[number];
-/** In cache lines of its own. A bit for each slot follows. */
+/**
+ * A wake area starts with a summary word, which is padded to this length so that it has its own cache lines. One bit
+ * for each slot follows.
+ */
 export const WAKE_SUMMARY_LENGTH = 128;
 const WAKE_AREA_LENGTH = WAKE_SUMMARY_LENGTH + STATE_SLOT_COUNT / 8;
 const WAKE_AREAS_LENGTH = STREAM_AGENTS.length * WAKE_AREA_LENGTH;
 
-/** The memory is zeroed. The operating system provides its pages when slots are used. */
+/** Allocates the zeroed memory of the table. The operating system provides a page only when a slot in it is used. */
 export function createStateMemory(slotCount = STATE_SLOT_COUNT): SharedArrayBuffer {
   return new SharedArrayBuffer(WAKE_AREAS_LENGTH + (STATE_SLOT_LENGTH + GAP_RING_LENGTH) * slotCount);
 }
@@ -32,7 +40,10 @@ function slotCountOf({ byteLength }: SharedArrayBuffer): number {
   return (byteLength - WAKE_AREAS_LENGTH) / (STATE_SLOT_LENGTH + GAP_RING_LENGTH);
 }
 
-/** The rings are behind all slots, because most streams do not use them. */
+/**
+ * Returns the offset of a slot's gap ring. The rings are stored after all slots, because most streams never use their
+ * ring.
+ */
 function gapRingOffset(memory: SharedArrayBuffer, index: number): number {
   return slotCountOf(memory) * STATE_SLOT_LENGTH + index * GAP_RING_LENGTH;
 }
@@ -47,7 +58,7 @@ export interface StateSlot {
   readonly index: number;
   readonly buffer: AtomicBuffer;
   readonly offset: number;
-  /** The ring of gaps. Its head and tail are in the slot. */
+  /** The offset of the slot's gap ring. The ring's head and tail are stored in the slot itself. */
   readonly gapsOffset: number;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets one half of a stream wake the other half. Within a thread that is a call. For another thread it sets a bit for
- * the stream's slot of the state table, and a word for all bits, and signals the wait queue of the agent.
+ * Lets one half of a stream wake the other half. If both halves run in the same thread, a wake-up is a function call.
+ * Otherwise the caller sets the bit of the stream's slot in the state table. It also sets a summary word, which says
+ * that some bit is set, and then signals the wait queue of the other agent.
  *
  * @hot
  */
@@ -19,9 +20,9 @@ const FIRST_BITS = WAKE_SUMMARY_LENGTH >> 2;
 
 /** The wake-ups of one agent, as one thread sees them. */
 export class StreamWakes {
-  /** Ends the sleep of the agent. */
+  /** The wait queue on which the agent sleeps. A signal on it wakes the agent. */
   waitQueue: WaitQueue = NO_WAIT_QUEUE;
-  /** By slot. Empty unless the agent runs in this thread. */
+  /** The jobs of the agent's streams, by slot index. Empty unless the agent runs in this thread. */
   readonly #jobs: (Job | undefined)[] = [];
   readonly #words: Int32Array;
   readonly #summaryIndex: number;
@@ -31,7 +32,12 @@ export class StreamWakes {
     this.#summaryIndex = wakeAreaOffset(memory, agent) >> 2;
   }
 
-  /** For the agent. @param job undefined when the stream is gone. @cold */
+  /**
+   * The agent calls this to register the job of a stream.
+   *
+   * @param job the stream's job, or undefined when the stream is gone.
+   * @cold
+   */
   set(slotIndex: number, job: Job | undefined): void {
     while (this.#jobs.length < slotIndex) {
       this.#jobs.push(undefined);
@@ -39,7 +45,7 @@ export class StreamWakes {
     this.#jobs[slotIndex] = job;
   }
 
-  /** Call it after all changes were written. */
+  /** Wakes the job of the stream in this slot. Call it after all changes to the shared state have been written. */
   wake(slotIndex: number): void {
     const job = slotIndex < this.#jobs.length ? this.#jobs[slotIndex] : undefined;
     if (job === undefined) {
@@ -51,7 +57,10 @@ export class StreamWakes {
     }
   }
 
-  /** For the agent: wakes the streams that other threads have asked for. The exchanges order later loads after them. */
+  /**
+   * The agent calls this to wake the jobs of the streams whose bits other threads have set. The bits are cleared with
+   * atomic exchanges, so that later loads can't be reordered before the clearing.
+   */
   take(): void {
     const words = this.#words;
     if (words[this.#summaryIndex] === 0 || Atomics.exchange(words, this.#summaryIndex, 0) === 0) {
@@ -75,7 +84,11 @@ export function streamWakes({ memory }: Pick<StateSlot, 'memory'>, agent: Stream
   return all[STREAM_AGENTS.indexOf(agent)] as StreamWakes;
 }
 
-/** Call it in each thread of a driver that has several. @cold */
+/**
+ * Connects the wake-ups to the wait queues of the agents. If a driver has several threads, call it in each of them.
+ *
+ * @cold
+ */
 export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | undefined): void {
   for (const agent of STREAM_AGENTS) {
     streamWakes({ memory }, agent).waitQueue = namedWaitQueue(file, agent);
@@ -83,8 +96,9 @@ export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | un
 }
 
 /**
- * Data needs nothing of the conductor until it has used a part of the window. So a thread that sleeps reports it in
- * steps of this length, and at its next timer.
+ * Returns how many bytes a sender or receiver that sleeps between passes may transfer before it wakes the conductor.
+ * The conductor has nothing to do until the data has used up a part of the window. So the agent reports its progress
+ * only in steps of this length, and at its next timer.
  *
  * @returns 0 if each message must be reported.
  */

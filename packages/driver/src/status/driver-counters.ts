@@ -41,9 +41,9 @@ export interface SubscriberIdentity extends StreamIdentity {
 }
 
 /**
- * Allocates the position of a subscriber.
+ * Allocates the position counter of a subscriber.
  *
- * @param subscriber `registrationId` is that of the subscription.
+ * @param subscriber identifies the subscriber. Its `registrationId` is the registration id of the subscription.
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/SubscriberPos
  */
@@ -85,14 +85,14 @@ function newOwnedCounter(
   return new AtomicCounter(counters.valuesBuffer, counterId, counters);
 }
 
-/** As in Java Aeron, other characters are replaced with `?`. */
+/** Encodes a label as ASCII. As in Java Aeron, each non-ASCII character is replaced with `?`. */
 function asciiBytes(label: string): Uint8Array {
   return Buffer.from(label.replace(/\P{ASCII}/gu, '?'), 'latin1');
 }
 
 // The counters of channel endpoints: status, bound addresses and number of destinations. Conductor only.
 
-/** Clients share these counters, so none of them owns them. */
+/** The owner id of channel counters. Clients share these counters, so no client owns them. */
 const NO_CLIENT = 0;
 const TEXT_OFFSET = BOUND_ADDRESS_LENGTH_KEY_OFFSET + 4;
 
@@ -128,7 +128,12 @@ export function newLocalSocketAddress(
   return newOwnedCounter(counters, identity, NO_CLIENT, registrationId);
 }
 
-/** The value ACTIVE is written last, because readers wait for it. @source aeron-client/LocalSocketAddressStatus */
+/**
+ * Writes the bound address to the counter's key and label. The value ACTIVE is written last, because readers wait for
+ * that value before they read the address.
+ *
+ * @source aeron-client/LocalSocketAddressStatus
+ */
 export function showBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
   checkBoundAddress(boundAddress);
   counters.setCounterKey(counter.id, (key) => {

@@ -44,7 +44,11 @@ export class DriverDiagnostics {
     this.#identity = { aeronDirectory: config.aeronDirectoryName, pid, threadingMode: config.threadingMode };
   }
 
-  /** @param closed settles when the driver has stopped. */
+  /**
+   * Publishes the launch event now, and the close event when the driver stops.
+   *
+   * @param closed a promise that settles when the driver has stopped.
+   */
   onLaunch(closed: Promise<void>): void {
     this.publish('aeron:driver:launch');
     closed.then(

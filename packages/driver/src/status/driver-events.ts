@@ -13,7 +13,10 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type Platform, VERSION } from '@aeron/core/internal';
 
-/** The agents of a thread share one. Each agent refreshes it in its duty cycle. */
+/**
+ * The source of the driver's events. All agents of a thread share one source, and each agent refreshes it in its duty
+ * cycle.
+ */
 export type DriverEvents = EventSource<(typeof driverEvents)['rows']>;
 
 /** All events are disabled. */
@@ -35,7 +38,10 @@ export function logStart(events: DriverEvents): void {
 
 // Logs the messages between clients and driver. Conductor only.
 
-/** By type id. Commands and events have different ids. */
+/**
+ * The event names of the logged messages, by type id. One map is enough, because commands and driver events have
+ * different ids.
+ */
 const BY_TYPE_ID = new Map([...LOGGED_MESSAGES].map(([event, { id }]) => [id, event as DriverEventName]));
 
 export function logClientMessage(
@@ -57,7 +63,7 @@ export function logClientMessage(
   }
 }
 
-/** The token is a secret. The copy contains its length, but not its bytes. */
+/** Returns a copy of a terminate command without the token, which is a secret. The copy keeps the token's length. */
 function blankToken(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
   const copy = AtomicBuffer.allocate(length);
   const kept = Math.min(length, TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET + 4);

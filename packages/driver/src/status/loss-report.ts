@@ -76,7 +76,7 @@ export class LossReportEntry {
     this.#offset = offset;
   }
 
-  /** @param bytesLost in this observation. */
+  /** Adds one observation of loss to the entry. @param bytesLost the number of bytes lost in this observation. */
   recordObservation(bytesLost: number, timestampMs: number): void {
     const buffer = this.#buffer;
     const offset = this.#offset;

@@ -34,7 +34,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 
 export const NO_OWNER = -1;
 
-/** The settings in the labels. */
+/** The settings whose values appear in the labels of system counters. */
 export type SystemCounterConfig = Pick<
   DriverConfig,
   | 'threadingMode'
@@ -97,7 +97,7 @@ export const DATAGRAM_TRANSPORT_COUNTER = {
   doc: 'How the driver sends and receives datagrams: 0 dgram, 1 batch, 2 offload.',
 } as const;
 
-/** Slowest first. The index is the value of the counter. */
+/** The datagram transports, slowest first. A transport's index is the value of the counter. */
 const BY_SPEED: readonly string[] = [...DATAGRAM_TRANSPORTS].reverse();
 
 export function allocateDatagramTransportCounter(counters: CountersManager, transport: string): void {
@@ -110,7 +110,9 @@ export function allocateDatagramTransportCounter(counters: CountersManager, tran
 // The counters of the driver's limits. Their ids are fixed, so that each thread finds them.
 
 const NAMES = limitsOf('driver');
-/** They follow the system counters and the counter of the datagram transport. */
+/**
+ * The id of the first limit counter. The limit counters follow the system counters and the datagram transport counter.
+ */
 const FIRST_ID = SYSTEM_COUNTERS.length + 1;
 
 export type LimitCounters = (name: LimitOf<'driver'>) => { increment(): unknown };

@@ -7,7 +7,7 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 /** The state of an image after one pass over it, as stream positions. */
 export interface RebuildProgress {
   readonly consumptionPosition: number;
-  /** All before it has arrived. */
+  /** All data before this position has arrived. */
   readonly rebuildPosition: number;
   readonly lastStatusMessagePosition: number;
   readonly hasFoundLoss: boolean;
@@ -36,7 +36,7 @@ export interface CongestionControlRequest {
   readonly correlationId: number;
   readonly termLength: number;
   readonly mtuLength: number;
-  /** What the channel or the setting allows, at most half a term. */
+  /** The largest window that the channel or the driver's setting allows, in bytes. It is at most half a term. */
   readonly maxWindowLength: number;
   readonly nowNs: number;
 }
@@ -70,19 +70,30 @@ export class StaticWindowCongestionControl implements CongestionControl {
   }
 }
 
-/** The window moves in steps of this fraction of itself, as the position of a status message does. */
+/**
+ * The window changes in steps of a quarter of the initial window. The position in status messages also advances in
+ * quarters of a window.
+ */
 const STEPS_PER_WINDOW = 4;
 
 /** The rate is measured over this many round trips, and at least for this time. */
 const ROUND_TRIPS_PER_PERIOD = 2;
 const MIN_PERIOD_NS = 10_000_000;
-/** A flowing stream has its round trip measured this often. */
+/** The interval between measurements of the round-trip time while data is flowing. */
 const RTT_INTERVAL_NS = 50_000_000;
-/** A round trip that was measured this long ago is replaced by a longer one, because the route may have changed. */
+/**
+ * After this time, even a longer measurement replaces the stored round-trip time, because the route may have changed.
+ */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
-/** The window must exceed what the path has carried, or the rate could never grow. */
+/**
+ * The window allows this multiple of the data that was in flight on the path. Without that margin, the rate could never
+ * grow.
+ */
 const PATH_GAIN = 2;
-/** After a loss, the share of the path may grow by this part of the initial window in each period. */
+/**
+ * After a loss, the part of the window for data on the path may grow again in each period, by the initial window
+ * divided by this number.
+ */
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
 /**
@@ -98,9 +109,15 @@ export class BacklogCongestionControl implements CongestionControl {
   windowLength: number;
   readonly #stepLength: number;
   #pathLength = 0;
-  /** A loss may mean that a burst has overflowed the socket buffer, so it lowers this bound of `#pathLength`. */
+  /**
+   * The upper bound of `#pathLength`. A loss lowers the bound, because the loss may mean that a burst has overflowed
+   * the socket buffer.
+   */
   #maxPathLength: number;
-  /** The shortest recent round trip. Longer ones include the time in queues, which needs no window. */
+  /**
+   * The shortest recent round-trip time. Longer measurements include time spent in queues, which the window need not
+   * cover.
+   */
   #rttNs = 0;
   #rttEndNs = 0;
   #nextRttNs = 0;
@@ -152,7 +169,7 @@ export class BacklogCongestionControl implements CongestionControl {
     this.#maxPathLength = this.#hasLost
       ? this.#pathLength >> 1
       : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
-    // It shrinks slowly, because a short pause of the sender says nothing about the path.
+    // The path length shrinks only slowly, because a short pause of the sender says nothing about the path.
     const wantedLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
     this.#pathLength = Math.min(wantedLength, this.#maxPathLength) | 0;
     this.#hasLost = false;
@@ -179,7 +196,10 @@ export interface CubicOptions {
   readonly initialRttNs: number;
   /** Whether the window grows at least as fast as that of standard TCP. */
   readonly tcpMode: boolean;
-  /** Counters `rcv-cc-cubic-rtt` (ns) and `rcv-cc-cubic-wnd` (bytes). */
+  /**
+   * Called with each round-trip time, for the counter `rcv-cc-cubic-rtt` (ns). `onWindow` feeds the counter
+   * `rcv-cc-cubic-wnd` (bytes).
+   */
   readonly onRtt: (rttNs: number) => void;
   /** Called when the window has changed, with its length in bytes. */
   readonly onWindow: (windowLength: number) => void;

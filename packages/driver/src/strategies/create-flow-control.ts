@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses the flow control of a network publication: what its channel asks for, else what is configured. The conductor
- * asks for the name (for its counters), the sender makes the strategy itself.
+ * Chooses the flow control strategy of a network publication. The channel's parameter decides, or else the driver's
+ * configuration. The conductor needs only the strategy's name, for its counters. The sender creates the strategy
+ * object.
  */
 
 import { AeronError, parseDurationNs } from '@aeron/core/internal';
@@ -44,7 +45,7 @@ export interface FlowControlRequest {
 export type FlowControlSupplier = (request: FlowControlRequest, config: FlowControlConfig) => FlowControl;
 
 /**
- * Which strategy a stream gets. A stream with one receiver has no choice.
+ * Returns the name of a stream's strategy. A stream with a single receiver always gets `unicast`.
  *
  * @throws AeronError INVALID_ARGUMENT for a parameter that can't be read.
  */
@@ -154,8 +155,8 @@ function refuse(text: string, why: string): never {
   throw new AeronError('INVALID_ARGUMENT', `invalid flow control: fc=${text} ${why}`);
 }
 
-// The strategies that follow the fastest receiver: unicast, which has one receiver, and max, which lets slower
-// receivers of a group fall behind.
+// The two strategies that follow the fastest receiver. `unicast` has only one receiver. `max` lets the slower receivers
+// of a group fall behind.
 
 /** @source aeron-driver/UnicastFlowControl, aeron-driver/MaxMulticastFlowControl */
 export class WindowFlowControl implements FlowControl {

@@ -35,8 +35,9 @@ export class StaticDelayGenerator implements FeedbackDelayGenerator {
 export const NO_DELAY: FeedbackDelayGenerator = new StaticDelayGenerator(0, 0);
 
 /**
- * Exponentially distributed over `maxBackoffNs` for a group of `groupSize` receivers, after "Optimal Multicast
- * Feedback" (Nonnenmacher, Biersack): few receivers send a NAK early, and most see the NAK of another one first.
+ * Generates random delays of up to `maxBackoffNs` for a group of `groupSize` receivers. The delays are exponentially
+ * distributed, as in "Optimal Multicast Feedback" (Nonnenmacher, Biersack). So few receivers send a NAK early, and most
+ * see another receiver's NAK before their own is due.
  *
  * @source aeron-driver/OptimalMulticastDelayGenerator
  */

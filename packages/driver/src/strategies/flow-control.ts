@@ -9,7 +9,7 @@
  * all 64 bits. They are stored as two words, because a bigint would be allocated for each message.
  */
 export interface ReceiverReport {
-  /** What the receiver has consumed. */
+  /** The position up to which the receiver has consumed the stream. */
   position: number;
   windowLength: number;
   receiverIdLow: number;
@@ -63,9 +63,17 @@ export interface FlowControl {
 
 /** Called when flow control starts or stops tracking a receiver. */
 export interface FlowControlListener {
-  /** Called on the first status message of a receiver. @param receiverCount including the new one. */
+  /**
+   * Called on the first status message of a receiver.
+   *
+   * @param receiverCount the number of tracked receivers, including the new one.
+   */
   onReceiverAdded(receiverId: bigint, receiverCount: number): void;
-  /** Called when a receiver left, failed or timed out. @param receiverCount without it. */
+  /**
+   * Called when a receiver has left, failed or timed out.
+   *
+   * @param receiverCount the number of tracked receivers that remain.
+   */
   onReceiverRemoved(receiverId: bigint, receiverCount: number): void;
 }
 

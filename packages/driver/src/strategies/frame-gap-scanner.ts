@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds gaps in a term while the receiver may be writing to it. The receiver writes the payload of a packet first and
- * the length of its first frame last, so bytes other than zero do not yet prove that a frame is there. Java Aeron
- * scans the same gap again in the next pass and corrects such a mistake. This scanner continues behind the gap, so it
- * must be right the first time: a gap ends only where a valid frame header contains its own term offset. Runs in the
- * conductor.
+ * Finds gaps in a term while the receiver may be writing to it. Runs in the conductor.
+ *
+ * The receiver writes the payload of a packet first, and the length of its first frame last. So non-zero bytes do not
+ * yet prove that a frame starts there. Java Aeron may mistake such bytes for a frame, but it scans the same gap again
+ * in the next pass. This scanner continues after the gap, so it must be right the first time. Therefore a gap ends only
+ * at a valid frame header that contains its own term offset.
  *
  * @hot
  */
@@ -21,8 +22,10 @@ export class FrameGapScanner {
   gapLength = 0;
 
   /**
-   * @param termOffset where a frame starts, or is missing.
-   * @returns where the gap starts, or at or beyond `limitOffset` when there is none.
+   * Finds the first gap, and stores its length in `gapLength`.
+   *
+   * @param termOffset the offset at which the scan begins. A frame starts there, or should start there.
+   * @returns the offset at which the gap starts. If there is no gap, the result is `limitOffset` or more.
    */
   scan(term: AtomicBuffer, termId: number, termOffset: number, limitOffset: number): number {
     const gapOffset = completeOffset(term, termOffset, limitOffset);

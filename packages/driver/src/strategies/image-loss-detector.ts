@@ -6,7 +6,10 @@ import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 export interface RebuildState {
   readonly rebuildPosition: number;
   readonly hwmPosition: number;
-  /** Whether `hwmPosition` is only the reserved position, which can be inside a frame. */
+  /**
+   * True if `hwmPosition` was lowered to the reserved position, up to which the receiver may write the log. That
+   * position can be inside a frame.
+   */
   readonly isCutShort?: boolean;
   readonly initialTermId: number;
 }

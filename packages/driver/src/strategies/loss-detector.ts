@@ -42,7 +42,8 @@ export class LossDetector implements ImageLossDetector {
     }
     const termCount = Math.floor(rebuildPosition / termLength);
     const hwmTermCount = Math.floor(hwmPosition / termLength);
-    // A NAK covers one term, so a loss that spans terms needs several.
+    // The scan stops at the end of the term, because a NAK covers only one term. A loss that spans terms needs several
+    // NAKs.
     const limitOffset = termCount === hwmTermCount ? hwmPosition % termLength : termLength;
     const gapOffset = this.#scanner.scan(termBuffer, rebuildOffset, limitOffset);
     if (gapOffset < limitOffset) {

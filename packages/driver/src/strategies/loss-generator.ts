@@ -28,7 +28,7 @@ export interface EndpointLoss {
 
 export const NO_LOSS: EndpointLoss = { data: undefined, control: undefined };
 
-/** Setting that selects a random seed. */
+/** The value of the seed setting that asks for a random seed. */
 export const RANDOM_SEED = -1;
 /** Maximum number of streams that one generator tracks. Further streams have no loss. */
 export const MAX_FOLLOWED_STREAMS = 4096;
@@ -53,7 +53,7 @@ export class RandomLossGenerator implements LossGenerator {
   }
 
   shouldDropFrame(): boolean {
-    // splitmix32: one word of state, good enough to toss a coin
+    // This is the splitmix32 generator. It has one word of state, and is random enough to simulate loss.
     this.#state = (this.#state + 0x9e3779b9) | 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 16), 0x21f0aaad);
     mixed = Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97);
@@ -73,7 +73,7 @@ export class FixedLossGenerator implements LossGenerator {
   readonly #startOffset: number;
   readonly #endOffset: number;
 
-  /** Lengths and offsets are bytes of the term. */
+  /** `termOffset` and `length` give the range to drop, in bytes within the term. */
   constructor(termId: number, termOffset: number, length: number) {
     this.#termId = termId;
     this.#startOffset = termOffset;
@@ -146,7 +146,10 @@ export class MultiGapLossGenerator implements LossGenerator {
   }
 }
 
-/** Excludes heartbeats: after a dropped heartbeat, the data behind it would look like a retransmission. */
+/**
+ * Whether the datagram is a data or padding frame of this term. Heartbeats do not count: if a heartbeat were recorded
+ * as dropped, the data that follows it would look like a retransmission.
+ */
 function isDataOfTerm(header: DataHeaderFlyweight, length: number, termId: number): boolean {
   const type = length < DATA_HEADER_BLOCK_LENGTH ? FrameType.EXT : header.type;
   const isData = (type === FrameType.DATA || type === FrameType.PAD) && header.frameLength > 0;

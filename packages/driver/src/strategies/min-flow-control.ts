@@ -23,7 +23,7 @@ import {
   retransmissionLength,
 } from './flow-control.ts';
 
-/** Maximum number of tracked receivers per stream. The stream does not wait for others. */
+/** The maximum number of tracked receivers per stream. The stream does not wait for receivers beyond this number. */
 const MAX_TRACKED_RECEIVERS = 4096;
 
 const NO_HELD_LIMIT = -1;
@@ -149,7 +149,10 @@ export class MinFlowControl implements FlowControl {
     return undefined;
   }
 
-  /** A receiver that is too far behind must catch up by retransmission before the group waits for it. */
+  /**
+   * Whether to start tracking a receiver. A receiver that is too far behind must first catch up by retransmission,
+   * before the group waits for it.
+   */
   #mayJoin(windowEnd: number, slowest: number, report: ReceiverReport): boolean {
     const count = this.#receivers.length;
     return count === 0 || (count < MAX_TRACKED_RECEIVERS && windowEnd >= slowest - report.windowLength);

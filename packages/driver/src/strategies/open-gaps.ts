@@ -24,11 +24,11 @@ export class GapTable {
   readonly ends = new Int32Array(MAX_OPEN_GAPS);
   /** Number of NAKs sent for the gap. */
   readonly nakCounts = new Int32Array(MAX_OPEN_GAPS);
-  /** 1 if its repair time has been measured, else 0. */
+  /** 1 if the gap's repair time has been measured, else 0. */
   readonly measured = new Uint8Array(MAX_OPEN_GAPS);
-  /** Sequence number of its last NAK, in steps of two, modulo 2^32. */
+  /** The sequence number of the gap's last NAK. The numbers rise in steps of two, modulo 2^32. */
   readonly nakNumbers = new Int32Array(MAX_OPEN_GAPS);
-  /** 1 if data of a later NAK has arrived, which proves that the retransmission was lost; else 0. */
+  /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
   readonly knownLost = new Uint8Array(MAX_OPEN_GAPS);
   /** Number of NAKs that were repeated after a timeout. */
   readonly timeOuts = new Int32Array(MAX_OPEN_GAPS);
@@ -70,7 +70,7 @@ export class OpenGaps {
   private spare: GapTable | undefined = undefined;
   private readonly repairTime: RepairTime;
   private readonly scanner = new FrameGapScanner();
-  /** The last NAK sent, and the last one that the sender is known to have answered. */
+  /** The sequence numbers of the last NAK sent, and of the last NAK that the sender is known to have answered. */
   private nakNumber = 0;
   private answeredNumber = 0;
 
@@ -169,7 +169,8 @@ export class OpenGaps {
   }
 
   /**
-   * A sender answers NAKs in order. So if data of a later NAK has arrived, retransmissions for earlier NAKs are lost.
+   * Finds the gaps whose retransmission was lost, and brings their next NAK forward. A sender answers NAKs in order. So
+   * if data for a later NAK has arrived, the retransmissions for earlier NAKs are lost.
    */
   private findLostResends(now: CycleTime): void {
     const table = this.table as GapTable;
@@ -193,15 +194,18 @@ export class OpenGaps {
     const end = table.ends[index] as number;
     const laterCount = table.count - index - 1;
     for (let offset = firstOffset; offset < end; offset = scanner.scan(term, termId, offset, end)) {
-      // The last slot covers the whole remainder, including repaired parts.
+      // If the table has room for only one more part, that part covers the whole rest of the gap, including repaired
+      // ranges.
       const isLastPlace = spare.count + laterCount + 1 >= MAX_OPEN_GAPS;
       const partEnd = isLastPlace ? end : offset + scanner.gapLength;
       const at = spare.appendPart(offset, partEnd, table, index);
       if (partEnd < end) {
-        // The data behind it arrived for the same NAK.
+        // The data after this part has arrived for the same NAK, so this part's retransmission is lost. The lower
+        // number makes the part count as requested by an earlier NAK.
         spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0;
       } else if (offset > start && (spare.nakCounts[at] as number) > 0) {
-        // The retransmission has got this far, so the rest may be in flight.
+        // The retransmission has arrived up to this last part, which may still be in flight. So its next NAK is
+        // delayed.
         spare.dueNs[at] = Math.max(spare.dueNs[at] as number, now.ns + this.repairTime.estimateNs);
       }
       offset = partEnd;

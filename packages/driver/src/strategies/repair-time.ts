@@ -25,7 +25,10 @@ const EARLY_GAIN = 1 / 32;
 const DEVIATION_GAIN = 1 / 4;
 const DEVIATIONS = 4;
 
-/** Indexes into an array. As fields, these changing numbers would be allocated on each write. */
+/**
+ * Indexes into the `#times` array. If these changing numbers were object fields, each write would allocate a heap
+ * number.
+ */
 const ESTIMATE = 0;
 const MEAN = 1;
 const DEVIATION = 2;
@@ -55,8 +58,8 @@ export class RepairTime {
   }
 
   /**
-   * How long to wait for a frame that others have overtaken before it counts as lost. The same fraction of the round
-   * trip as in TCP (RFC 8985), and zero while frames arrive in order.
+   * How long to wait for a frame that later frames have overtaken, before the frame counts as lost. The time is the
+   * same fraction of the round trip as in TCP (RFC 8985). It is zero while frames arrive in order.
    */
   get reorderingNs(): number {
     return this.#overtakenCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
@@ -91,9 +94,9 @@ export class RepairTime {
   }
 
   /**
-   * Called when a gap is repaired after a repeated NAK. It is unknown which NAK was answered, but the repair took at
-   * most the time since the first one. Without this bound the estimate would keep growing on a path that loses many
-   * NAKs.
+   * Called when a gap is repaired after a repeated NAK. Such a repair can raise the estimate. It is unknown which NAK
+   * was answered, but the repair took at most the time since the first NAK, so the estimate is not raised above that
+   * time. Without this bound, the estimate would keep growing on a path that loses many NAKs.
    *
    * @param elapsedNs time since the first NAK.
    */
@@ -102,7 +105,10 @@ export class RepairTime {
     this.#expect(Math.max(estimateNs, Math.min(2 * estimateNs, elapsedNs)));
   }
 
-  /** The first repairs only show that the path is shorter than assumed. */
+  /**
+   * Records one of the first repairs if it was much faster than the assumed mean. After `FIRST_REPAIRS` such repairs,
+   * the path is known to be faster, and the longest of them becomes the mean.
+   */
   #onFirstRepair(elapsedNs: number): void {
     const times = this.#times;
     times[LONGEST] = Math.max(times[LONGEST] as number, elapsedNs);

@@ -55,7 +55,7 @@ export class WindowLossDetector implements ImageLossDetector {
   private completeOffset = 0;
   /** All gaps before this offset are known. */
   private scannedOffset = 0;
-  /** Where the reservation has ended the last scan, or `NONE`. */
+  /** The offset at which the last scan stopped because it reached the reserved position, or `NONE`. */
   private cutOffset = NONE;
   /** The range of the last NAK, which the sender remembers. */
   private lastTermId = 0;
@@ -93,14 +93,16 @@ export class WindowLossDetector implements ImageLossDetector {
       this.completeOffset = rebuildOffset;
       this.scannedOffset = rebuildOffset;
     }
-    // A NAK covers one term, so a loss that spans terms needs several.
+    // The scan stops at the end of the term, because a NAK covers only one term. A loss that spans terms needs several
+    // NAKs.
     const isLastTerm = termCount === Math.floor(hwmPosition / termLength);
     const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
     this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.cutOffset && limitOffset > this.cutOffset) {
-      // The last gap may end inside a frame. A sender resends only whole frames, so a NAK for either part would never
-      // bring it.
+      // The last scan stopped at the reserved position, so the last gap may end inside a frame. A sender resends only
+      // whole frames, so a NAK for either part of that frame would never bring it. Therefore the gaps are searched
+      // again.
       this.gaps.clear();
       this.scannedOffset = this.completeOffset;
     }
@@ -108,7 +110,8 @@ export class WindowLossDetector implements ImageLossDetector {
     this.look(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
     this.completeOffset = completeOffset(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {
-      // The assumed frame behind a gap was payload that looks like a frame header (see FrameGapScanner). Start again.
+      // What seemed to be the frame after a gap was payload that looks like a frame header (see FrameGapScanner). So
+      // the gaps are searched again.
       this.gaps.clear();
       this.look(termBuffer, this.completeOffset, limitOffset, now);
     }
@@ -130,7 +133,7 @@ export class WindowLossDetector implements ImageLossDetector {
       offset = gapOffset + scanner.gapLength;
       if (scanner.gapLength > 0) {
         if (!gaps.add(gapOffset, offset, now.ns + this.delays.delayNs())) {
-          offset = gapOffset; // found again when a slot is free
+          offset = gapOffset; // The table of gaps is full. A later pass finds this gap again.
           break;
         }
         this.hasFoundLoss = true;
@@ -189,7 +192,8 @@ export class WindowLossDetector implements ImageLossDetector {
   }
 
   /**
-   * Makes the sender remember another range if it ignores NAKs for longer than a repair takes.
+   * Sends a short NAK for another range, so that the sender forgets the range that it resent last and answers NAKs for
+   * that range again. This is done only if a repair takes less time than the sender ignores such NAKs.
    *
    * @returns whether the NAK was accepted.
    */
@@ -197,7 +201,7 @@ export class WindowLossDetector implements ImageLossDetector {
     const { lastEnd } = this;
     const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;
     if (!isUseful || lastEnd >= this.scannedOffset || termBuffer.getInt32(lastEnd) <= 0) {
-      return true; // continue as Java Aeron does
+      return true; // skip the extra NAK, as Java Aeron always does
     }
     if (!this.requests.requestAgain(this.termId, lastEnd, FORGET_LENGTH)) {
       return false;
@@ -213,7 +217,12 @@ export class WindowLossDetector implements ImageLossDetector {
   }
 }
 
-/** @param timeOuts of the gap, including the one that caused this NAK. @returns the delay until the next NAK. */
+/**
+ * Returns the delay until the next NAK for a gap. The delay doubles with each timeout, up to a limit.
+ *
+ * @param timeOuts the number of timeouts of the gap, including the one that caused this NAK.
+ * @returns the delay in nanoseconds.
+ */
 export function retryDelayNs(timeOuts: number, repairNs: number): number {
   return Math.min(repairNs * 2 ** timeOuts, Math.max(UNMEASURED_REPAIR_NS, repairNs));
 }

@@ -25,7 +25,10 @@ import {
 export const PACKET_COUNT = 4;
 const FIRST_POSITION = new Int64Cell();
 export const PACKET_LENGTH = 128;
-/** Datagrams are adjacent in memory, so most of them start at an address that is not a multiple of 8. */
+/**
+ * The offset of the first packet in the socket's memory. It is unaligned on purpose: real datagrams are adjacent in
+ * memory, so most of them start at an address that is not a multiple of 8.
+ */
 export const START = 12;
 
 /** A socket that delivers the same packets repeatedly from its memory. */
@@ -42,7 +45,7 @@ class LoopSocket implements DatagramSocket {
   readonly burstLength = UNBOUNDED_BURST;
   readonly bytes = new Uint8Array(START + PACKET_COUNT * PACKET_LENGTH);
   isBusy = false;
-  /** Reports no more datagrams after each successful call, so that a pass ends. */
+  /** Makes every second poll deliver no datagrams, so that the receiver's pass ends. */
   #isEmpty = false;
 
   poll(handler: DatagramHandler, context: number, limit: number): number {

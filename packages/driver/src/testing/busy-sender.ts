@@ -22,11 +22,11 @@ const RETRANSMIT_LINGER_NS = 10_000_000;
 const FEEDBACK_LENGTH = 64;
 /** The group tag of the receiver, sent in each status message. */
 export const GROUP_TAG = 7n;
-/** The range that the NAK requests: one of the two messages. */
+/** The length of the range that the NAK requests, which is one of the two published messages. */
 const LOST_LENGTH = 1056;
 /**
- * The NAK changes to the other message every 3 s. One range that is requested for ever is a fault, which the sender
- * reports.
+ * After this many passes (3 s), the NAK switches to the other message. If the same range were requested for ever, the
+ * sender would report a fault.
  */
 const PASSES_PER_RANGE = 150;
 
@@ -103,15 +103,15 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
   publication.publish(1000);
   publication.publish(1000);
   return {
-    /** Only the work of the test itself in each pass. */
+    /** Does only the test's own work of each pass, without running the sender. */
     prepare: () => {
       nowNs += REST_CHECK_INTERVAL_NS;
       clock.nanoTime();
       position.set(start);
     },
     /**
-     * A pass that sends, and one that has nothing to send. Time advances, because the sender does not expect its
-     * position to be reset.
+     * Runs one pass that sends, and one that has nothing to send. The test resets the sender's position, which the
+     * sender does not expect. So the clock is advanced to the sender's next periodic check.
      */
     passes: () => {
       nowNs += REST_CHECK_INTERVAL_NS;

@@ -85,7 +85,7 @@ export class Mob {
     this.#logs.splice(0, Math.max(0, this.#logs.length - 20));
   }
 
-  /** Random messages from sender and receiver, as remote hosts could cause them. */
+  /** Simulates random commands from the sender and the receiver, such as remote hosts could cause. */
   #receive(): void {
     const { agents } = this.driver;
     for (const image of agents.images) {
@@ -145,7 +145,11 @@ export class Mob {
     this.driver.sendMutated(name as CommandName, known, (bytes) => this.#mutate(bytes));
   }
 
-  /** Usually leaves the message unchanged. @returns the length to send. */
+  /**
+   * Sometimes changes a byte of the message or truncates it, but usually leaves it unchanged.
+   *
+   * @returns the length to send.
+   */
   #mutate(bytes: Uint8Array): number {
     const dice = this.#random.nextFloat();
     if (dice < 0.15) {
@@ -192,7 +196,7 @@ export class Mob {
   }
 }
 
-/** A well-behaved client is still served. */
+/** Asserts that the conductor still serves a well-behaved client. */
 export function expectServes(driver: ConductorHarness): void {
   const subscribe = { clientId: 7, registrationCorrelationId: -1, streamId: 77, channel: 'aeron:ipc' };
   onlyEvent(driver.run('ADD_SUBSCRIPTION', subscribe), 'ON_SUBSCRIPTION_READY');

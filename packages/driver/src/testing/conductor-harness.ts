@@ -50,7 +50,9 @@ const COUNTER_METADATA_RECORD_LENGTH = 512;
 const HOST = 'driver';
 const DIRECTORY = '/dev/shm/aeron-test';
 const SCRATCH_LENGTH = 8 * 1024;
-/** Number of passes after which everything that needs no time is complete. */
+/**
+ * After this many passes, all work that does not wait for the clock is complete. `settle` then starts to advance time.
+ */
 const PASSES_WITHOUT_TIME = 100;
 const PAYLOAD_LENGTH = 1024 - 32;
 
@@ -187,7 +189,7 @@ export class ConductorHarness {
     return this.agents.work() + this.nativeResourceAgent.doWork() + this.conductor.doWork();
   }
 
-  /** Passes until there is nothing left to do. Time advances only for slow operations, such as name resolution. */
+  /** Runs passes until there is nothing left to do. Time advances only for slow operations, such as name resolution. */
   settle(limit = 1000): void {
     for (let i = 0; i < limit; i++) {
       if (this.pass() === 0 && this.ring.size === 0 && !this.conductor.isBusy) {
@@ -210,7 +212,10 @@ export class ConductorHarness {
     }
   }
 
-  /** Like `elapse`, for a blocked ring buffer, with which the conductor never becomes idle. */
+  /**
+   * Like `elapse`, but does not wait for the conductor to become idle. Use it while the ring buffer is blocked, because
+   * the conductor then never becomes idle.
+   */
   elapseBlocked(durationMs: number): void {
     const stepMs = 250;
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The flow of each kind of stream, with its log and its counters but without a conductor. */
+/** Test fixtures for the flow class of each kind of stream. Each fixture has a log and counters, but no conductor. */
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { ImageFlow } from '../conductor/image-flow.ts';
 import { IpcFlow } from '../conductor/ipc-flow.ts';
@@ -92,7 +92,7 @@ export class ImageFlowFixture {
     return position;
   }
 
-  /** Replaces `expect`, which is too slow here. */
+  /** Throws unless the frame at the position has this length. The test runner's `expect` would be too slow here. */
   expectFrame(position: number, length: number): void {
     const found = this.#termOf(position).getInt32(position % TERM_LENGTH);
     if (found !== length) {

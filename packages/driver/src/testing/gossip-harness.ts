@@ -97,7 +97,10 @@ export class GossipWorld {
     this.world = world;
   }
 
-  /** Starts a driver on the host with its name. `bootstrap` contains hosts. */
+  /**
+   * Starts a driver's resolver on the host `name`, with the same resolver name. `bootstrap` lists the hosts of its
+   * bootstrap neighbors.
+   */
   start(name: string, bootstrap: readonly string[] = [], changes: Partial<NameResolverConfig> = {}): GossipNode {
     const node = new GossipNode(this.world, name, {
       resolverName: name,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces sender and receiver in tests of the conductor. It records the conductor's commands, answers them
- * unless disabled, and sends any command of the test to the conductor. For tests.
+ * Replaces the sender and the receiver in tests of the conductor. It records the conductor's commands, and answers them
+ * unless `isAnswering` is false. A test can also send any command to the conductor through it.
  */
 import type { SocketAddress } from '@aeron/core/internal';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';
@@ -31,7 +31,7 @@ export class HandDrivenAgents {
     this.#stateMemory = stateMemory;
   }
 
-  /** One pass of both. @returns the amount of work done. */
+  /** Runs one pass as the sender and as the receiver. @returns the amount of work done. */
   work(): number {
     const onSender = (command: SenderCommand): void => this.#on(command);
     const onReceiver = (command: ReceiverCommand): void => this.#on(command);

@@ -95,7 +95,7 @@ export class IpcLog {
     return claimTail(this.#publisher, framedLength(this.#publisher, length));
   }
 
-  /** Publishes until the term is full. */
+  /** Publishes messages until the log has reached the position. */
   publishToPosition(position: number): void {
     for (let reached = 0; reached < position; ) {
       const result = this.publish(1024 - FRAME_ALIGNMENT);

@@ -51,7 +51,7 @@ export interface SceneImage {
   readonly log: LogBuffers;
   readonly hwmPosition: AtomicCounter;
   readonly rebuildPosition: AtomicCounter;
-  /** Positions of the subscribers, in the order of the event for clients. */
+  /** The position counters of the subscribers, in the order of their ON_AVAILABLE_IMAGE events. */
   readonly positions: readonly AtomicCounter[];
 }
 

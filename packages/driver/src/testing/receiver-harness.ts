@@ -55,7 +55,7 @@ const RECEIVER_CONFIG: ReceiverConfig = {
   receiverCycleThresholdNs: 100 * MS,
 };
 
-/** What the stand-in has created for `create-image`. */
+/** An image that the stand-in for the conductor has created in answer to `create-image`. */
 export interface MadeImage {
   readonly spec: ReceiverImageSpec;
   readonly log: LogBuffers;
@@ -85,7 +85,7 @@ export class ReceiverHarness {
   /** Commands from the receiver to the conductor that no test has taken yet. */
   readonly told: ConductorCommand[] = [];
   readonly images: MadeImage[] = [];
-  /** How the stand-in creates images. Undefined: not at all. */
+  /** The options with which the conductor's stand-in creates images. If undefined, it creates no images. */
   imageOptions: Partial<ReceiverImageSpec> | undefined = {};
   #imageCount = 0;
 
@@ -207,7 +207,10 @@ export class ReceiverHarness {
     return new AtomicCounter(this.values, SystemCounterId[name]).get();
   }
 
-  /** The conductor's part of an image, without its rules: log, counters, state. */
+  /**
+   * Creates the log, the counters and the shared state of an image, as the conductor does, but without the conductor's
+   * checks.
+   */
   makeImage(
     created: Extract<ConductorCommand, { kind: 'create-image' }>,
     options: Partial<ReceiverImageSpec> = {},

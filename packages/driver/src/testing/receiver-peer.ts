@@ -63,7 +63,7 @@ export class ReceiverPeer {
   readonly socket: DatagramSocket;
   /** Received datagrams that were not taken yet. */
   readonly frames: ReceivedFrame[] = [];
-  /** Destination of its frames. */
+  /** The port to which this peer sends its frames. */
   senderPort: number;
   readonly senderAddress: string;
   readonly #buffer = AtomicBuffer.allocate(2048);

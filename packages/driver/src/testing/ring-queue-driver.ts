@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For simulations: a whole driver in the calling thread, whose agents send their commands and wake-ups over the queues
- * for threads. The simulated platform interleaves them, as it does in each driver.
+ * A whole driver in the calling thread, for simulations. Its agents exchange commands and wake-ups over the queues that
+ * normally connect threads. The simulated platform interleaves the agents, as it does for every driver.
  */
 import { type Agent, AgentInvoker, CompositeAgent, createRingQueueMemory } from '@aeron/core/internal';
 import { DriverConductor } from '../conductor/driver-conductor.ts';

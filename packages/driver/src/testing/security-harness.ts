@@ -27,7 +27,7 @@ export interface TestKey extends PeerEntry {
   readonly privateKey: Uint8Array;
 }
 
-/** The same name gives the same key. */
+/** Derives a key from a name. The same name always gives the same key. */
 export function testKey(
   crypto: Cryptography,
   name: string,
@@ -38,14 +38,16 @@ export function testKey(
   return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, addresses };
 }
 
-/** Paths of `writeKeys`, as options of a driver and as properties. */
+/** The paths of the files that `writeKeys` writes, first as driver options and then as properties. */
 export const KEY_OPTIONS = { securityKeyFile: '/keys/own.key', securityPeersFile: '/keys/peers.txt' } as const;
 export const KEY_PROPERTIES = {
   'aeron.security.key.file': KEY_OPTIONS.securityKeyFile,
   'aeron.security.peers.file': KEY_OPTIONS.securityPeersFile,
 } as const;
 
-/** Puts the files on a simulated host. They survive a power failure. */
+/**
+ * Writes the key file and the peers file on a simulated host. The files are synced, so they survive a power failure.
+ */
 export function writeKeys(world: SimulatedWorld, host: string, own: TestKey, peers: readonly PeerEntry[]): void {
   const platform = world.platform(host);
   const { files } = platform;
@@ -119,7 +121,9 @@ export class SecureEnd {
     this.socket.send(bytesOf(text), 0, text.length, target);
   }
 
-  /** Makes mac1 valid for this socket, if the datagram has the length of a handshake. */
+  /**
+   * If the datagram has the length of a handshake message, sets its mac1 field to the value that this socket accepts.
+   */
   withMac(content: Uint8Array): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const offset = { [INITIATION_LENGTH]: INITIATION_MAC1_OFFSET, [RESPONSE_LENGTH]: RESPONSE_MAC1_OFFSET }[
@@ -159,10 +163,10 @@ export interface SeenDatagram {
   readonly target: SocketAddress;
 }
 
-/** Somebody without a key who sees all datagrams of a simulated network, and can send from any address. */
+/** An attacker without a key, who sees all datagrams of a simulated network and can send from any address. */
 export class Wiretap {
   readonly seen: SeenDatagram[] = [];
-  /** Called for each datagram of the others. */
+  /** Called for each datagram that a host sends. The result decides whether the datagram is delivered. */
   onDatagram: (datagram: SeenDatagram) => 'pass' | 'drop' = () => 'pass';
   readonly #world: SimulatedWorld;
 
@@ -179,7 +183,7 @@ export class Wiretap {
     });
   }
 
-  /** The datagram arrives at once. */
+  /** Sends a datagram with any source address. It arrives at once. */
   inject({ content, source, target }: SeenDatagram): void {
     this.#world.network.inject({
       content,
@@ -208,7 +212,7 @@ export class SecureScene {
     return testKey(this.#crypto, name, role, addresses);
   }
 
-  /** @param keys the own key, and then those of the peers file. */
+  /** Opens a secure socket on a host. @param keys the socket's own key, followed by the entries of its peers file. */
   open(host: string, keys: readonly [TestKey, ...PeerEntry[]], options: EndOptions = {}): SecureEnd {
     const platform = this.world.platform(host);
     const end = new SecureEnd(platform, this.world.host(host).addresses[0] ?? '', keys, options);

@@ -98,7 +98,10 @@ export class SenderPeer {
     this.socket.send(bytes, 0, bytes.length, this.target);
   }
 
-  /** Sends so much that the receiver's feedback is not limited for a while. */
+  /**
+   * Sends ten SETUP frames. A receiver limits its feedback by what it has received, so this lets it answer freely for a
+   * while.
+   */
   earnFeedback(): void {
     for (let i = 0; i < 10; i++) {
       this.setup();
@@ -141,7 +144,7 @@ export class SenderPeer {
     this.send(bytes);
   }
 
-  /** `receiverId` 0: for all receivers. */
+  /** Sends a frame that measures the round-trip time. A `receiverId` of 0 addresses all receivers. */
   rtt(echoTimestampNs: bigint, options: FrameOptions & { receiverId?: bigint; receptionDeltaNs?: number } = {}): void {
     const frame = new RttMeasurementFlyweight().wrap(this.#buffer, 0);
     Object.assign(frame, {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The directory of a driver on a simulated host, filled by hand, and calls of tools that look at it. For tests. */
+/**
+ * A harness for tests of the tools. A test fills the directory of a driver on a simulated host by hand, and then calls
+ * tools that inspect the directory.
+ */
 import {
   type CncFile,
   type CounterIdentity,
@@ -21,7 +24,7 @@ const HOST = 'machine';
 const STEP_NS = 10_000_000;
 export const TOOL_DIRECTORY = '/dev/shm/aeron-tools';
 
-/** What counters of a stream are made of. */
+/** The fields that identify a stream in its counters. */
 export interface StreamOfTest {
   readonly registrationId: number;
   readonly sessionId: number;
@@ -29,7 +32,7 @@ export interface StreamOfTest {
   readonly channel: string;
 }
 
-/** A driver without agents: its files, as a driver that has just started leaves them. */
+/** The files of a driver that has just started, without the driver's agents. */
 export class DriverOfTest {
   readonly cnc: CncFile;
   readonly counters: CountersManager;
@@ -124,7 +127,7 @@ export class ToolHarness {
     return work;
   }
 
-  /** All that the tool prints. */
+  /** Runs a tool to its end, and returns all text that it prints. */
   textOf(text: AsyncIterable<string> | Iterable<string>): Promise<string> {
     return this.run(collected(text));
   }

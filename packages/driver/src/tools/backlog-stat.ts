@@ -9,7 +9,7 @@ import { jsonLine, printable } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
 
 export interface BacklogOptions {
-  /** Whether to include subscribers that read the publication's own log: over IPC, and spies. */
+  /** Whether to include the subscribers that read the publication's own log, which are IPC subscribers and spies. */
   readonly all: boolean;
 }
 
@@ -61,7 +61,8 @@ function subscriberLine(
   return `${isLast ? '└' : '├'}─subscriber ${registrationId} ${progress}${source}`;
 }
 
-// Calculates how far each part of a stream is behind the previous one. Pure. @source aeron-samples/BacklogStat
+// Calculates the backlog at each stage of a stream: how far the sender is behind the publisher, and each subscriber
+// behind its source. Pure. @source aeron-samples/BacklogStat
 
 /** All positions are stream positions in bytes. */
 export interface PublisherBacklog {
@@ -88,9 +89,12 @@ export interface ReceiverBacklog {
 export interface SubscriberBacklog {
   readonly registrationId: number;
   readonly position: bigint;
-  /** The publication whose log it reads, over IPC or as a spy. Undefined if it reads an image. */
+  /** The publication whose log the subscriber reads, over IPC or as a spy. Undefined if it reads an image. */
   readonly publicationId: number | undefined;
-  /** Bytes behind the highest received position, or behind that publication. Undefined if neither is known. */
+  /**
+   * How many bytes the subscriber is behind the highest received position, or behind the publication whose log it
+   * reads. Undefined if neither position is known.
+   */
   readonly backlog: bigint | undefined;
 }
 
@@ -101,7 +105,7 @@ export interface StreamBacklog {
   readonly publisher: PublisherBacklog | undefined;
   readonly sender: SenderBacklog | undefined;
   readonly receiver: ReceiverBacklog | undefined;
-  /** By registration id. */
+  /** Sorted by registration id. */
   readonly subscribers: readonly SubscriberBacklog[];
 }
 
@@ -117,7 +121,7 @@ const TYPE = {
 } as const;
 const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(TYPE));
 
-/** By session, stream and channel. */
+/** Returns the backlog of each stream, sorted by session, stream and channel. */
 function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
   const groups = groupByStream(counters, STREAM_TYPE_IDS);
   const publishers = groups.flatMap(
@@ -161,8 +165,8 @@ function backlogOf(
 }
 
 /**
- * The counter of a subscriber refers to an image or a publication. The URI of that publication can differ from the
- * subscriber's.
+ * Calculates the backlog of a subscriber. Its counter has the registration id of the image or publication that it
+ * reads. A publication is found by that id, because its URI can differ from the subscriber's.
  */
 function subscriberOf(
   { stream, value, referenceId }: StreamCounter,
@@ -189,7 +193,10 @@ interface Pair {
   readonly bound: bigint;
 }
 
-/** A position and its bound. A missing one is 0. If there are several counters of a type, the last one is used. */
+/**
+ * Finds a position counter and the counter of its bound. A missing counter counts as 0. If there are several counters
+ * of a type, the last one is used.
+ */
 function pairOf(counters: readonly StreamCounter[], positionType: number, boundType: number): Pair | undefined {
   const position = counters.findLast(({ typeId }) => typeId === positionType);
   const bound = counters.findLast(({ typeId }) => typeId === boundType);

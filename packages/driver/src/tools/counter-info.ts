@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the keys of a driver's counters say, and which counters belong to one stream. Pure. */
+/** Decodes the keys of a driver's counters, and groups the counters by stream. Pure. */
 import {
   ChannelEndpointStatus,
   channelEndpointStatusName,
@@ -67,14 +67,14 @@ export interface StreamCounter extends Pick<CopiedCounter, 'typeId' | 'label' | 
 export interface StreamGroup {
   readonly sessionId: number;
   readonly streamId: number;
-  /** From the key, so it can be truncated. */
+  /** The channel as stored in the counter's key, where it may be truncated. */
   readonly channel: string;
   readonly counters: readonly StreamCounter[];
 }
 
 /**
- * The streams of the counters of some types, sorted by session, stream and channel. Counters with a malformed key are
- * skipped.
+ * Groups the counters that have one of these type ids by stream. The groups are sorted by session, stream and channel.
+ * Counters with a malformed key are skipped.
  */
 export function groupByStream(counters: readonly CopiedCounter[], typeIds: ReadonlySet<number>): StreamGroup[] {
   const groups = new Map<string, StreamCounter[]>();

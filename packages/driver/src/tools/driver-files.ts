@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens the command-and-control file of a driver, whether ours, Java or C, for reading or for one
- * write. Waits for a driver that is starting.
+ * Opens the command-and-control file of a driver, for reading or for a single write. The driver may be ours, or that of
+ * Java or C Aeron. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core/internal';
@@ -12,10 +12,11 @@ const POLL_INTERVAL_MS = 10;
 export type DriverFileCall = Pick<ToolCall, 'platform' | 'directory' | 'timeoutMs' | 'signal'>;
 
 /**
- * Maps the file. Waits until its driver has completed it. The caller closes it.
+ * Maps the command-and-control file, and waits until the driver has finished creating it. The caller must close the
+ * file.
  *
- * @throws AeronError CNC_NOT_READY if there is none within `timeoutMs`; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS or
- * MAPPING.
+ * @throws AeronError CNC_NOT_READY if the file is not ready within `timeoutMs`; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS
+ * or MAPPING.
  */
 export async function openCncFile(
   { platform, directory, timeoutMs, signal }: DriverFileCall,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes repeated snapshots of a driver. After a restart in the same directory it follows the new driver. Reads only.
- * One per tool.
+ * Takes repeated snapshots of a driver, without writing to its files. If the driver restarts in the same directory, the
+ * snapshots follow the new driver. Each tool has one view.
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
@@ -62,7 +62,10 @@ export class DriverView {
     this.#cnc.close();
   }
 
-  /** A new driver creates a new file. The old one stays mapped until then, even if it was deleted. */
+  /**
+   * Switches to the file of a new driver, if one has started in the directory. Until then the old file stays mapped,
+   * even if it was deleted.
+   */
   #followRestart(): void {
     let found: CncFile;
     try {

@@ -21,7 +21,8 @@ export interface ErrorStatOptions {
 }
 
 /**
- * @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if that file has no log at the offset.
+ * @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if `options.file` has no error log at
+ * the offset.
  */
 export async function* errorStat(call: ToolCall, options: ErrorStatOptions): AsyncGenerator<string> {
   const { path, title, errors } =

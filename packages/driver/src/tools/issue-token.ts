@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a JSON Web Token with a key of transport security. Only `aeron-key` loads this. See ADR 283. */
+/**
+ * Creates a JSON Web Token that is signed with a transport security key. Only `aeron-key` loads this module. See ADR
+ * 283.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { encodeKey, KEY_TOKEN_TYPE } from '@aeron/codecs/internal';
 import { ed25519 } from '@noble/curves/ed25519.js';
@@ -7,7 +10,10 @@ import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 
 const { BASE, Fn: scalars } = ed25519.Point;
 const SCALAR_LENGTH = 32;
-/** XEdDSA begins the hash for the nonce with 2^256 - 2, which is no valid point. */
+/**
+ * XEdDSA puts this prefix before the input of the nonce's hash. The value 2^256 - 2 does not encode a valid curve
+ * point.
+ */
 const NONCE_PREFIX = numberToBytesLE(2n ** 256n - 2n, SCALAR_LENGTH);
 
 const partOf = (fields: object): string => Buffer.from(JSON.stringify(fields)).toString('base64url');
@@ -17,15 +23,16 @@ function hashToScalar(...parts: Uint8Array[]): bigint {
 }
 
 /**
- * Signs by XEdDSA, so that an X25519 key gives an ordinary Ed25519 signature.
+ * Creates a token and signs it with XEdDSA, which makes an ordinary Ed25519 signature from an X25519 key.
  *
- * @param expiresMs in ms since 1970.
- * @param id the `jti`, by which this one token can be revoked.
+ * @param expiresMs when the token expires, in ms since 1970.
+ * @param id the token's `jti` claim, by which this one token can be revoked.
  */
 export function issueToken(privateKey: Uint8Array, expiresMs: number, id?: string): string {
-  // X25519 ignores the three lowest bits and the highest one, and sets the second highest.
+  // Clamp the key as X25519 does: clear the three lowest bits and the highest bit, and set the second highest bit.
   const clamped = scalars.create((BigInt.asUintN(254, bytesToNumberLE(privateKey)) & ~7n) | (1n << 254n));
-  // A public key of X25519 has no sign, so the signer takes the one of the two points whose sign is 0.
+  // An X25519 public key has no sign, so it matches two Ed25519 points. The signer uses the point whose sign bit is 0,
+  // and negates the secret if necessary.
   const secret = BASE.multiply(clamped).x % 2n === 0n ? clamped : scalars.neg(clamped);
   const point = BASE.multiply(secret).toBytes();
   const header = { alg: 'EdDSA', typ: KEY_TOKEN_TYPE, kid: encodeKey(ed25519.utils.toMontgomery(point)) };

@@ -112,7 +112,7 @@ export interface ScreenView {
 
 /** Number of lines for header, rule and footer. */
 const FIXED_ROWS = 3;
-/** Minimum width for a column with rates. */
+/** The screen needs at least this many columns to show the rates of the counters. */
 const COLUMNS_WITH_RATES = 120;
 const RATE_WIDTH = 16;
 const MS_PER_S = 1000;
@@ -143,7 +143,7 @@ export function screenLines(view: ScreenView): ScreenLine[] {
   return lines.slice(0, rows).map(({ text, style }) => ({ text: text.slice(0, columns), style }));
 }
 
-/** Header and rule. The rule says if the driver is not running. */
+/** Returns the header and the separator line below it. If the driver is not running, the separator line says so. */
 function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
   const text = statHeader(snapshot);
   const rule = '='.repeat(RULE_LENGTH);
@@ -160,7 +160,10 @@ function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
   ];
 }
 
-/** The id can have been reused for another counter. */
+/**
+ * Returns `old` if it is the same counter as `row`. An equal id is not enough, because the id may have been reused for
+ * another counter.
+ */
 function sameCounter(row: CopiedCounter, old: CopiedCounter | undefined): CopiedCounter | undefined {
   return old?.typeId === row.typeId && old.registrationId === row.registrationId ? old : undefined;
 }
@@ -181,7 +184,7 @@ function rateText(row: CopiedCounter, old: CopiedCounter | undefined, elapsedMs:
   return `${perSecond > 0 ? '+' : ''}${groupDigits(perSecond)}/s`;
 }
 
-/** The separator between value and label. */
+/** Inserts the rate into a counter's line, in front of the separator between value and label. */
 function withRate(line: string, rate: string): string {
   const separator = line.indexOf(' - ');
   return `${line.slice(0, separator)} ${rate.padStart(RATE_WIDTH)}${line.slice(separator)}`;

@@ -114,7 +114,7 @@ function logDocument(path: string, { defaultHeader, ...info }: LogInfo): object 
   return { path, ...info, defaultHeader: headerInfo(defaultHeader) };
 }
 
-/** Only frames, without gaps. */
+/** Formats a frame, complete or not, as a line of JSON. Yields nothing for a gap. */
 function* frameDocument(partition: number, place: FramePlace, options: InspectOptions): Generator<string> {
   if (place.kind === 'frame' || place.header.frameLength < 0) {
     const isComplete = place.kind === 'frame';
@@ -149,8 +149,10 @@ const ASCII_END = 0x80;
 const ESCAPE = /(?![\n\t])\p{Cc}/gu;
 
 /**
- * @param visible for terminals: prints control characters as dots. Otherwise they are unchanged, and non-ASCII bytes
- * are printed as NUL.
+ * Yields a message body as text, in chunks.
+ *
+ * @param visible true for a terminal: control characters are then printed as dots. Otherwise they stay unchanged, and
+ * non-ASCII bytes are printed as NUL.
  */
 export function* bodyText(
   { bytes }: AtomicBuffer,
@@ -190,7 +192,7 @@ export interface LogInfo {
   readonly termLength: number;
   readonly mtuLength: number;
   readonly pageSize: number;
-  /** The maximum int64 until it is known. */
+  /** The position at which the stream ends. It is the maximum int64 until the end is known. */
   readonly endOfStreamPosition: bigint;
   readonly defaultHeader: DataHeaderFlyweight;
   /** One per partition. */
@@ -269,7 +271,10 @@ export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generato
   }
 }
 
-/** Without bit masks: a damaged length can be so large that they make it negative. */
+/**
+ * Rounds a frame length up to the frame alignment. It uses no bit masks, because they could turn a very large, damaged
+ * length into a negative number.
+ */
 function alignedLength(frameLength: number): number {
   return Math.ceil(frameLength / FRAME_ALIGNMENT) * FRAME_ALIGNMENT;
 }

@@ -109,7 +109,7 @@ export function passesFilter(filter: CounterFilter, { typeId, key }: CopiedCount
   return !CHANNEL_STATUS_TYPE_IDS.has(typeId) || matches(filter.channel, readChannelCounterKey(key));
 }
 
-/** A field that can't be read is matched as empty text. */
+/** Whether the value matches the pattern, or there is no pattern. A field that can't be read counts as empty text. */
 function matches(pattern: RegExp | undefined, value: number | string | undefined): boolean {
   return pattern?.test(String(value ?? '')) ?? true;
 }

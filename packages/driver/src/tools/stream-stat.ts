@@ -36,7 +36,7 @@ export interface StreamPosition {
 export interface StreamPositions {
   readonly sessionId: number;
   readonly streamId: number;
-  /** The longest version found in the labels. */
+  /** The channel URI. Counters may truncate it, so this is the longest version in their keys and labels. */
   readonly channel: string;
   readonly positions: readonly StreamPosition[];
 }
@@ -73,7 +73,10 @@ function nameOfLabel(label: string): string {
   return end < 0 ? label : label.slice(0, end);
 }
 
-/** Labels truncate channels later than keys do. The label of a subscriber ends with the join position. */
+/**
+ * Extracts the channel from a counter's label, which has room for more of a long URI than the key has. A subscriber's
+ * label ends with the join position, which is cut off.
+ */
 function channelOfLabel({ typeId, label }: StreamCounter): string {
   const start = label.indexOf('aeron:');
   if (start < 0) {

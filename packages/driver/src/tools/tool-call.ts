@@ -56,7 +56,7 @@ function permissionAdvice(): string[] {
   ];
 }
 
-/** @returns lines for standard error; undefined if the message of the error says all. */
+/** @returns lines of advice for standard error, or undefined if the error's message needs no addition. */
 export function adviceFor(error: Error, platform: ToolPlatform, directory: string | undefined): string[] | undefined {
   if (PERMISSION_CODES.test(error.message)) {
     return permissionAdvice();
@@ -113,7 +113,7 @@ export const errorStatSettings = settingsTable({
   }),
 });
 
-/** How aeron-stat updates its output. The arguments of the tool can set the same. */
+/** Settings for how aeron-stat updates its output. The tool's `name=value` arguments can set the same values. */
 export const aeronStatSettings = settingsTable({
   updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Time between updates, in ms or with a unit.' }),
   watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
