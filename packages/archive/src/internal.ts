@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
+/**
+ * The entry point for the other packages of this project. It exports the parts that are polled and never wait. Its API
+ * may change in any release.
+ */
 export { continueCrc32, createChecksum } from './checksum/checksum.ts';
 export { findOwnAddress } from './client/control/own-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The archive as a program: with a media driver in the same process, or beside one that is running. It runs until a
- * signal, or until a permitted request ends the driver.
+ * The archive as a program. It starts a media driver in the same process, or uses a driver that is already running. It
+ * runs until it receives a signal, or until an authorised termination request ends the driver.
  *
  * @source aeron-archive/ArchivingMediaDriver, aeron-archive/Archive
  */
@@ -75,7 +75,7 @@ async function launch(call: ProgramCall<typeof settings>): Promise<Launched | un
       return { archive, closed: archive.closed, close: () => archive.close() };
     }
     refuseInvoker('aeron.threading.mode', resolveSettings(driverSettings, sources).threadingMode);
-    // The main thread has nothing else to do, and each further thread has a heap of its own.
+    // Run the driver on the main thread, which has nothing else to do. An additional thread would cost another heap.
     return await ArchivingMediaDriver.launch({ ...sources, signal, driver: { callingThread: 'owner' } });
   } catch (error) {
     if (signal.aborted) {
@@ -85,7 +85,11 @@ async function launch(call: ProgramCall<typeof settings>): Promise<Launched | un
   }
 }
 
-/** @throws ConfigurationError for a mode in which nothing would run. */
+/**
+ * Rejects the threading mode INVOKER, because nothing in this program would call the invoker.
+ *
+ * @throws ConfigurationError for that mode.
+ */
 function refuseInvoker(property: string, threadingMode: string): void {
   if (threadingMode === 'INVOKER') {
     throw new ConfigurationError(`${property}=INVOKER needs an application that calls the invoker: use SHARED`);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker thread that runs an archive: all agents in SHARED mode, else the conductor. */
+/**
+ * Module of the worker thread that runs an archive. The thread runs all agents in SHARED mode, and otherwise only the
+ * conductor.
+ */
 import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
 import { loadSecurity } from '../server/archive-setup.ts';
 import { type ArchiveThreadData, type ArchiveThreadMessage, startInCallingThread } from '../server/start-archive.ts';

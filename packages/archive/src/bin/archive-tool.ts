@@ -30,7 +30,10 @@ const settings = settingsTable({
   maxCount: integer({ min: 0, doc: 'Most recordings to keep.' }),
 });
 
-/** One reader for all questions, since several answers may arrive at once. */
+/**
+ * Reads the answers from standard input. All questions share this reader, because several answers may arrive at once,
+ * and closing a reader would lose the answers that it has buffered.
+ */
 let terminal: Interface | undefined;
 let answers: AsyncIterator<string> | undefined;
 
@@ -65,7 +68,7 @@ void runProgram(
       if (platform.files.kind(path) !== 'directory') {
         throw new AeronError('FILE_ACCESS', `there is no such archive directory: path=${path}`);
       }
-      // With --json, standard output has nothing but the results.
+      // With --json, questions go to standard error, so that standard output holds only the results.
       const ask = (question: string) =>
         answer(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
       const toolCall: ArchiveToolCall = {
@@ -85,11 +88,11 @@ void runProgram(
           maxBytes: options.maxBytes,
           maxCount: options.maxCount,
         }),
-      ).finally(() => terminal?.close()); // it would keep the process alive
+      ).finally(() => terminal?.close()); // an open terminal would keep the process alive
       return isFine === false ? EXIT_FAILURE : undefined;
     },
   },
-  // Java Aeron's spelling.
+  // Also accept `-checksum`, which is how Java Aeron spells the option.
   process.argv.slice(2).map((argument) => (argument === '-checksum' ? '--checksum' : argument)),
 );
 

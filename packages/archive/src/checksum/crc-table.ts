@@ -11,9 +11,10 @@ const TABLES = 8;
 const ENTRIES = 256;
 
 /**
- * Tables for a polynomial: entry `k * 256 + b` is what byte `b` contributes when `k` more bytes follow it.
+ * Builds the lookup tables for a polynomial. Entry `k * 256 + b` is what byte `b` contributes to the checksum when `k`
+ * more bytes follow it.
  *
- * @param polynomial with its bits reversed.
+ * @param polynomial the generator polynomial, with its bits reversed.
  * @cold
  */
 export function createCrcTable(polynomial: number): Int32Array {
@@ -32,7 +33,7 @@ export function createCrcTable(polynomial: number): Int32Array {
   return table;
 }
 
-/** @returns the check of a range as a signed 32-bit value. */
+/** Computes the CRC of a range of bytes as a signed 32-bit value. */
 export function computeCrc(table: Int32Array, buffer: AtomicBuffer, offset: number, length: number): number {
   const { bytes, int32 } = buffer;
   const end = offset + length;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * In a protected recording, the frame checksum covers header, payload and epoch. It is stored in place of the session
- * id, which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
- * and comes back with an old copy of its file is not taken for the one that replaced it. See ADR 103.
+ * The frame checksums of protected recordings (ADR 103). A frame checksum covers header, payload and epoch. It is
+ * stored in the field of the session id, which is free because every replay overwrites it.
+ *
+ * Each start or extension of a recording has a new epoch. A truncated frame may reappear with an old copy of its file.
+ * Its old epoch then distinguishes it from the frame that was later recorded at the same position.
  *
  * Java Aeron has a different checksum, which covers only the payload: see payload-checksums.ts.
  */
@@ -27,7 +29,10 @@ const EPOCH_FACTOR = 0x9e3779b1;
 /** The inverse of `EPOCH_FACTOR` modulo 2^32. */
 const EPOCH_INVERSE = 0x0e8b2f51;
 
-/** Stores the checksums in a block of whole frames that begins at 0, or in the header of a padding frame. */
+/**
+ * Computes the checksum of each frame in a block, and stores it in the frame. The block begins at offset 0, and holds
+ * either whole frames or just the header of a padding frame.
+ */
 export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number): void {
   const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
@@ -38,8 +43,8 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
 }
 
 /**
- * The epoch in the checksum of a frame. If the frame is damaged or has no frame checksum, it is an arbitrary 32-bit
- * number.
+ * Recovers the epoch from the checksum of a frame. If the frame is damaged or has no frame checksum, the result is an
+ * arbitrary 32-bit number.
  */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
   const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
@@ -59,7 +64,10 @@ function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): nu
 
 // Maps the frames of a recording to the epochs in which they were recorded. Pure functions.
 
-/** Applies from its position up to the next span. Frames before the first span have no frame checksum. */
+/**
+ * A part of a recording, and the range of epochs that its frames may have. A span reaches from its position up to the
+ * next span. Frames before the first span have no frame checksum.
+ */
 export interface EpochSpan {
   readonly position: number;
   /** `NO_EPOCH` if another implementation wrote frames of this span. */
@@ -68,7 +76,7 @@ export interface EpochSpan {
 }
 
 export const NO_EPOCH = 0;
-/** The oldest spans are merged beyond this number. */
+/** If a recording has more spans than this, its oldest spans are merged. */
 const MAX_SPANS = 64;
 
 export function spanOf(position: number, epoch: number): EpochSpan {
@@ -79,7 +87,7 @@ export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan
   return spans.findLast((span) => span.position <= position) ?? spanOf(0, NO_EPOCH);
 }
 
-/** The spans of `before` up to a position, and those of `after` from there on. */
+/** Joins two lists of spans. The result follows `before` up to `position`, and `after` from there on. */
 export function joinSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
   const spans = [
     ...before.filter((span) => span.position < position),

@@ -42,7 +42,11 @@ export class FrameVerifier {
     this.spans = spans;
   }
 
-  /** @returns why this can't be the header of the frame at this position. */
+  /**
+   * Checks a frame header against the position at which it was read.
+   *
+   * @returns what is wrong with the header, or undefined if it is valid.
+   */
   headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
     const { termBufferLength, initialTermId, streamId } = this.#info;
     const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
@@ -62,7 +66,10 @@ export class FrameVerifier {
     );
   }
 
-  /** Whether a frame with a valid header is intact. The buffer must hold all of it; of padding, the header. */
+  /**
+   * Whether a frame with a valid header is intact. The buffer must hold the whole frame, but for a padding frame the
+   * header is enough.
+   */
   isIntact(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): boolean {
     if (position >= this.#spanEnd || position < this.#span.position) {
       this.#enterSpan(position);
@@ -80,8 +87,10 @@ export class FrameVerifier {
   }
 
   /**
+   * Finds the end of the run of complete, intact data frames that begins at `offset`.
+   *
    * @param firstFrameLength the length of the frame at `offset`. It overrides the value in the buffer.
-   * @returns the end offset of the whole, intact data frames from `offset` on.
+   * @returns the offset at which that run ends.
    */
   intactEnd(buffer: AtomicBuffer, offset: number, firstFrameLength: number, end: number, position: number): number {
     let at = offset;
@@ -105,7 +114,10 @@ export class FrameVerifier {
   }
 }
 
-/** The setting `aeron.archive.record.checksum` and the tools put a payload checksum in place of the frame checksum. */
+/**
+ * Whether a frame has a valid payload checksum. Such a frame also counts as intact, because the setting
+ * `aeron.archive.record.checksum` and the tools store a payload checksum in place of the frame checksum.
+ */
 function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);
   return (

@@ -15,7 +15,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from './checksum.ts';
 
-/** Stores the payload checksum of each frame of a block of whole frames that begins at 0. */
+/** Computes and stores the payload checksum of each frame in a block. The block holds whole frames from offset 0. */
 export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
   for (let offset = 0; offset < length; ) {
     const alignedLength = alignFrame(block.getInt32(offset));
@@ -27,9 +27,10 @@ export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, l
 /**
  * Verifies the payload checksums of data frames that were read. It stops at the first frame that was read only in part.
  *
- * @param offset of the first frame, whose length is `frameLength` whatever the buffer says.
- * @param end of what was read.
- * @returns offset of the first frame whose checksum does not match, or -1.
+ * @param offset the offset of the first frame.
+ * @param frameLength the length of the first frame. It overrides the value in the buffer.
+ * @param end the offset at which the bytes that were read end.
+ * @returns the offset of the first frame whose checksum does not match, or -1.
  */
 export function findCorruptFrame(
   checksum: Checksum,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of one archive, with one control session. It reads what the archive sends from the event loop, so the
- * session lives as long as the process, even if the application rarely uses it. Once the archive has gone, the client
- * is unusable: connect another one, or use `ArchiveClient`, which does so by itself.
+ * A client of one archive, with one control session. The event loop polls the session, so the session lives as long as
+ * the process, even if the application rarely uses it. Once the archive has gone, the client is unusable. Connect a new
+ * client then, or use `ArchiveClient`, which reconnects by itself.
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
@@ -30,11 +30,11 @@ import type { Replay } from './replay/replay.ts';
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
   storageSpace: [space: StorageSpace];
   /**
-   * A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error
-   * handler is told.
+   * An operation failed after the archive had accepted its request, such as a replay that finds damaged data. Without a
+   * listener, the error goes to the error handler.
    */
   requestError: [error: ArchiveError];
   /** The archive has gone. All further operations fail. */
@@ -70,8 +70,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with
-   * wrong credentials; ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive refuses, as with
+   * wrong credentials; ConfigurationError; any error from connecting to the media driver; the abort reason of the
+   * signal.
    */
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
     const { signal, ...others } = options;
@@ -109,7 +110,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#session.aeron;
   }
 
-  /** Identifies the archive among all archives; -1 if it is too old to report it. */
+  /** Identifies the archive among all archives. It is -1 if the archive is too old to report its id. */
   get archiveId(): bigint {
     return this.#session.archiveId;
   }
@@ -208,9 +209,9 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Replays a recording to a new subscription.
    *
-   * @param replayChannel where this client receives: `aeron:ipc`, `aeron:udp?endpoint=<own address>:0` with a free
-   * port, or a channel with `control-mode=response`.
-   * @returns the replay, as soon as its image is there.
+   * @param replayChannel the channel on which this client receives the replay: `aeron:ipc`,
+   * `aeron:udp?endpoint=<own address>:0` (which picks a free port), or a channel with `control-mode=response`.
+   * @returns the replay, as soon as its image is available.
    */
   async replay(
     recordingId: number,
@@ -224,7 +225,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return await runTask(this.#session, openReplay(this.#session, target), signal);
   }
 
-  /** Ends the session, and the Aeron client if the archive client has connected it. Idempotent. */
+  /** Ends the session. Also closes the Aeron client, unless the application has supplied it. Idempotent. */
   async close(): Promise<void> {
     this.#runner.stop();
     this.#session.close();

@@ -69,11 +69,11 @@ export interface ArchiveClientEvents {
    */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
   storageSpace: [space: StorageSpace];
   /**
-   * A request failed after it had succeeded, such as a replay that finds damaged data. Without a listener the error
-   * handler is told.
+   * An operation failed after the archive had accepted its request, such as a replay that finds damaged data. Without a
+   * listener, the error goes to the error handler.
    */
   requestError: [error: ArchiveError];
 }
@@ -99,7 +99,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        // The failure of the first attempt is that of `connect`.
+        // If the very first attempt fails, `connect` rejects with the error, so the error handler is not told.
         if (!this.emit('connectError', error) && this.#hasConnected) {
           config.errorHandler(error);
         }
@@ -111,8 +111,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Connects to an archive. Waits up to the message timeout for an archive that is still starting.
    *
-   * @throws AeronError TIMEOUT that names the step that did not succeed; ArchiveError if the archive refuses, as with
-   * wrong credentials; ConfigurationError; whatever connecting to the media driver throws; the reason of the signal.
+   * @throws AeronError TIMEOUT, which names the step that did not succeed; ArchiveError if the archive refuses, as with
+   * wrong credentials; ConfigurationError; any error from connecting to the media driver; the abort reason of the
+   * signal.
    */
   static async connect(
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
@@ -131,14 +132,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * The client of the media driver. It is another one after the media driver was restarted, unless the application
-   * supplies it.
+   * The client of the media driver. After a restart of the media driver it is replaced by a new client, unless the
+   * application has supplied it.
    */
   get aeron(): Aeron {
     return this.#link.aeron;
   }
 
-  /** Identifies the archive among all archives; -1 if it is too old to report it. */
+  /** Identifies the archive among all archives. It is -1 if the archive is too old to report its id. */
   get archiveId(): bigint {
     return this.#archiveId;
   }
@@ -164,8 +165,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Makes a request as soon as there is a connection. If that is lost meanwhile, queries are made again, and other
-   * requests fail.
+   * Makes a request as soon as there is a connection. If the connection is lost before the response arrives, a query is
+   * sent again, and any other request fails.
    */
   override async request<Name extends ArchiveRequestName>(
     name: Name,
@@ -177,7 +178,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     for (;;) {
       const session = await this.#awaitSession(deadlineNs, options.signal);
       if (session !== this.session) {
-        continue; // it was lost before this call went on, so nothing was sent
+        continue; // the session was lost before this call resumed, so nothing was sent
       }
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
@@ -210,9 +211,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Adds a publication that is recorded from its first message on. Closing it ends the recording.
+   * Adds a publication that is recorded from its first message on. Closing the publication ends the recording.
    *
-   * @param channel for an archive with another media driver, a UDP channel with an endpoint on the archive's machine.
+   * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
+   * endpoint on the archive's machine.
    */
   async addRecordedPublication(
     channel: string,
@@ -233,12 +235,12 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Waits until the archive has written a recording up to a position, such as the one that `offer` has returned.
+   * Waits until the archive has written a recording up to a position, such as a position that `offer` has returned.
    *
-   * @param options without `timeoutMs` it waits until the recording stops.
+   * @param options without `timeoutMs`, the call may wait for as long as the recording is active.
    * @returns the recorded position.
-   * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued it;
-   * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
+   * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued the
+   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     this.#runner.wake();
@@ -247,11 +249,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Like `awaitRecorded`, until the data would survive a power failure of the archive's machine.
-   * It starts a sync at once, which covers all that was recorded.
+   * Like `awaitRecorded`, but waits until the data would survive a power failure of the archive's machine. The call
+   * starts a sync at once, which covers everything recorded so far.
    *
-   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't tell: a
-   * Java archive can't.
+   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't report durable
+   * positions, as is the case with a Java archive.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     return this.#publications.checked(
@@ -293,10 +295,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Ends the connection, and the Aeron client if the application has not supplied it. Idempotent.
+   * Ends the connection. Also closes the Aeron client, unless the application has supplied it. Idempotent.
    *
-   * First it waits, up to `closeTimeoutNs` of the Aeron client, until the archive has written what the recorded
-   * publications of this client have published. The error handler gets NOT_DELIVERED for each one that is left.
+   * Before closing, it waits until the archive has written all messages of this client's recorded publications, for at
+   * most `closeTimeoutNs` of the Aeron client. The error handler gets NOT_DELIVERED for each publication that is not
+   * completely written by then.
    */
   async close(): Promise<void> {
     const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
@@ -319,7 +322,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#runner.checkConditions(); // a loop over messages also polls
+    this.#runner.checkConditions(); // needed here too, because a loop over messages also calls `poll`
     return workCount;
   }
 
@@ -372,7 +375,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Follows the counter of the recording. A recording without a counter has stopped, so nothing more can be written.
+   * Waits until the position counter of a recording reaches `end`. A recording without a counter has stopped, so there
+   * is nothing to wait for.
    */
   async #isCounted(recordingId: number, end: number): Promise<boolean> {
     const { aeron } = this.#link;
@@ -388,7 +392,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return isWritten();
   }
 
-  /** Asks the archive. As with a counter, a recording that has stopped or was deleted leaves nothing to wait for. */
+  /**
+   * Waits until the archive confirms that it has written a recording up to `end`. If the recording has stopped or was
+   * deleted, there is nothing to wait for.
+   */
   #isConfirmed(recordingId: number, end: number): Promise<boolean> {
     const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
     return this.#recorded.wait('recorded', recordingId, end, { timeoutMs }).then(
@@ -427,7 +434,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** @param failure ends the wait as soon as there is one. */
+  /**
+   * Waits until there is a control session.
+   *
+   * @param failure is called repeatedly. As soon as it returns an error, the wait ends with that error.
+   */
   #awaitSession(
     deadlineNs: number,
     signal: AbortSignal | undefined,
@@ -437,7 +448,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       if (this.#isClosed) {
         throw new AeronError('CLOSED', 'the archive client is closed');
       }
-      // A call with a timeout waits that long for an archive that may come back.
+      // A call with a timeout ignores `reconnectTimeoutNs`, and waits its full time for the archive to come back.
       const mayFail = deadlineNs === Number.POSITIVE_INFINITY || this.config.aeron?.isClosed;
       const error = failure() ?? (mayFail ? this.failure : undefined);
       if (error !== undefined) {

@@ -27,7 +27,11 @@ export interface ArchiveCounterDetails {
 const INT64_LENGTH = 8;
 const MAX_SOURCE_IDENTITY_LENGTH = MAX_COUNTER_KEY_LENGTH - RECORDING_KEY.sourceIdentity - INT64_LENGTH;
 
-/** @param label replaces the label of the table, and contains it. */
+/**
+ * Describes a counter whose key is just the archive id.
+ *
+ * @param label the label to use in place of the default in `ARCHIVE_COUNTERS`. It must contain that default.
+ */
 export function archiveCounter(
   name: ArchiveCounterName,
   archiveId: bigint,
@@ -76,7 +80,7 @@ export function controlSessionCounter(
   return { typeId, label: labelOf(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
 }
 
-/** Whether a media driver has the counter of a control session. It then is the driver of that session's archive. */
+/** Whether a media driver has the counter of a control session. If so, the session's archive uses that driver. */
 export function hasControlSessionCounter(
   counters: CountersReader,
   controlSessionId: number,
@@ -95,7 +99,7 @@ export function hasControlSessionCounter(
   return false;
 }
 
-/** Shortens the text, but never the id that follows it. */
+/** Appends the archive id to a label. If the result would be too long, the text is shortened, but never the id. */
 function labelOf(text: string, archiveId: bigint): string {
   const suffix = ` - archiveId=${archiveId}`;
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;
@@ -103,14 +107,14 @@ function labelOf(text: string, archiveId: bigint): string {
 
 // Shows in counters how much the recorder writes or the replayer reads, and how long that takes.
 
-/** Plain data: it goes to another thread. */
+/** The ids of the file I/O counters. They are plain data, so that they can be sent to another thread. */
 export interface FileIoCounterIds {
   readonly maxTime: number;
   readonly totalBytes: number;
   readonly totalTime: number;
 }
 
-/** Accumulates locally, to avoid three atomic stores per call. */
+/** Sums up file I/O in fields, and writes the counters only in `publish`. That saves three atomic stores per call. */
 export class FileIoCounters {
   readonly #counters: Readonly<Record<keyof FileIoCounterIds, AtomicCounter>>;
   #maxTimeNs = 0;

@@ -7,7 +7,7 @@ import { AeronError, type AeronErrorOptions, widenTexts } from '@aeron/core/inte
 interface ArchiveErrorRow {
   /** The number in the responses of the archive. */
   readonly value: number;
-  /** The situation in which it is sent. */
+  /** The situation in which the archive sends this code. */
   readonly doc: string;
   /** Advice for the user. The client adds it to the message of the archive. */
   readonly advice?: string;
@@ -129,7 +129,7 @@ export class ArchiveError extends AeronError {
   override readonly name = 'ArchiveError';
   /** The reason, such as UNKNOWN_RECORDING. */
   readonly errorCode: ArchiveErrorCode;
-  /** The reason as it is sent. */
+  /** The number that stands for the reason in the protocol. */
   readonly errorCodeValue: number;
   /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId: number | bigint;

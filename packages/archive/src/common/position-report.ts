@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an archive says about a recording to a client that waits for a position. All fields are of the same moment. */
 export interface PositionReport {
-  /** The recorded or the durable position, as was asked for. */
+  /** The recorded or the durable position, whichever the client asked for. */
   readonly position: number;
   /** -1 while the recording is active. */
   readonly stopPosition: number;
-  /** How often the recording has lost its end since the archive started. */
+  /** How often the recording has been truncated since the archive started. */
   readonly cutCount: number;
   /** The session id of the publication that was recorded last. */
   readonly sessionId: number;

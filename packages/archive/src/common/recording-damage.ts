@@ -6,9 +6,9 @@ import type { RecordingDamageFlyweight } from '@aeron/codecs/archive';
 export interface RecordingDamage {
   /** The damaged recording. */
   readonly recordingId: number;
-  /** The first frame that is known to be damaged. */
+  /** The position of the first frame that is known to be damaged. */
   readonly intactPosition: number;
-  /** Nothing beyond it was ever confirmed. -1 if that is unknown. */
+  /** No data beyond this position was ever confirmed. It is -1 if the position is unknown. */
   readonly confirmedPosition: number;
   /** A description of the damage for the operator. */
   readonly reason: string;

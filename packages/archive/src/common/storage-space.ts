@@ -7,6 +7,9 @@ export interface StorageSpace {
   readonly usableBytes: number;
   /** The setting `aeron.archive.low.storage.space.threshold`. */
   readonly thresholdBytes: number;
-  /** Recordings that a full disk has ended since the archive started. Their publishers may still be sending. */
+  /**
+   * The number of recordings that have ended because the disk was full, since the archive started. Their publishers may
+   * still be sending.
+   */
   readonly failedRecordingCount: number;
 }

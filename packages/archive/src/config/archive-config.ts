@@ -39,7 +39,7 @@ export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
 
 type Settings = SettingsConfig<typeof archiveSettings>;
 
-/** Settings that are unset in the table and follow from others. */
+/** Settings that have no fixed default, because their default is derived from other values. */
 interface Derived {
   /** Absolute path. */
   readonly markFileDirectoryName: string;
@@ -95,7 +95,10 @@ export function resolveArchiveConfig(
   });
 }
 
-/** The channel at which other archives can reach this one: the host of the control channel, if it names one. */
+/**
+ * Builds a channel with a free port at which other archives can reach this archive. It uses the host of the control
+ * channel if that names a specific host, and otherwise localhost.
+ */
 function anyPortOf({ controlChannelEnabled, controlChannel }: Settings): string {
   const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
   const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
@@ -134,7 +137,10 @@ function parsed(channel: string): ChannelUri | string {
   }
 }
 
-/** A recording's catalog entry must never be older than its data on disk. */
+/**
+ * Checks that the catalog's sync level is at least that of the data. Otherwise a recording's catalog entry on disk
+ * could be older than its data.
+ */
 function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
   return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
     ? undefined

@@ -3,7 +3,7 @@
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 
-/** Applies the bounds of a channel parameter. */
+/** Makes a check that a setting is within the bounds of the corresponding channel parameter. */
 const asParameter =
   (key: 'mtu' | 'termLength') =>
   (length: number): string | undefined => {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The text of the setting `aeron.archive.grants`. Pure. */
+/** Parses the setting `aeron.archive.grants`. Pure functions. */
 
-/** Stands for all clients without a key. No key can have this name. */
+/** The name that stands for all clients without a security key. No key can have this name. */
 export const KEYLESS = '(keyless)';
 
-/** A right of one key to recordings that it has not made. */
+/** Gives one security key access to recordings that were not made with that key. */
 export interface Grant {
   readonly keyName: string;
-  /** Whether the key may also stop, extend, truncate and purge them. */
+  /** Whether the key may also stop, extend, truncate and purge the recordings. */
   readonly mayChange: boolean;
-  /** Undefined: those of all owners, and those without one. */
+  /** The owner whose recordings the grant covers. Undefined: all owners, and also recordings without an owner. */
   readonly owner: string | undefined;
-  /** Undefined: those of all streams. */
+  /** The stream whose recordings the grant covers. Undefined: all streams. */
   readonly streamId: number | undefined;
 }
 

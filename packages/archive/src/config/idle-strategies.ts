@@ -17,13 +17,14 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * A yield in a dedicated thread is not a system call, so Java Aeron's 20 yields are over in about 5 µs. One page
- * fault of a publisher takes longer, and the shortest park then delays its message by 50 µs. This many yields take
- * about as long as Java Aeron's.
+ * The backoff for a dedicated thread, with more yields than Java Aeron's 20. A yield in such a thread is not a system
+ * call, so 20 yields would be over in about 5 µs. A single page fault of a publisher takes longer than that. The thread
+ * would then park, and even the shortest park delays the message by 50 µs. 100 yields take about as long as 20 do in
+ * Java Aeron.
  */
 const OWN_THREAD_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
-/** The strategies of recorder and replayer are that of the conductor unless they are set. */
+/** Creates the idle strategy of a thread. Recorder and replayer use the conductor's, unless they have their own. */
 export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, use?: ThreadUse): IdleStrategy {
   const name = thread === 'conductor' ? undefined : config[`${thread}IdleStrategy`];
   const initArgs =
@@ -35,15 +36,15 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
   return isDefaultBackoff && use === 'owner' ? new BackoffIdleStrategy(OWN_THREAD_BACKOFF, strategy.alias) : strategy;
 }
 
-/** The events of a Java or C driver wake nobody. */
+/** The longest park of a conductor that nothing wakes, as is the case with a Java or C driver. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
-/** How late the timers of a conductor that rests may be. */
+/** The longest time for which an idle conductor parks. Its timers may be late by that much. */
 export function longestParkNs({ dormantParkPeriodNs }: ThreadConfig, isWoken: boolean): number {
   return isWoken ? dormantParkPeriodNs : Math.min(dormantParkPeriodNs, UNWOKEN_PARK_NS);
 }
 
-/** Each strategy must take its arguments. */
+/** Rules that check that each idle strategy accepts the arguments given for it. */
 export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (
   ['conductor', 'recorder', 'replayer'] as const
 ).map((thread) => [`idle strategy of the ${thread}`, (config) => problemOf(thread, config)]);

@@ -12,12 +12,12 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 
 /**
- * Java Aeron's default is false. Without it a publication over UDP is not connected as long as only the archive
- * reads it, and nothing gets recorded.
+ * Lets spies count as subscribers, which Java Aeron does not do by default. Otherwise a UDP publication that only the
+ * archive reads would not be connected, and nothing would be recorded.
  */
 const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
-/** Settings and code for each of the two, and what concerns both. */
+/** The options of the media driver, the options of the archive, and the options that apply to both. */
 export interface ArchivingMediaDriverOptions
   extends Pick<ArchiveDependencies, 'errorHandler' | 'properties' | 'environment' | 'signal'> {
   /** The options of `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
@@ -54,9 +54,9 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches both for this application alone: the driver as `MediaDriver.launchEmbedded` does, and the archive without
-   * a UDP channel for clients, unless `archive.controlChannel` names one or a setting enables it. The recordings stay
-   * when it closes.
+   * Launches a driver and an archive for this application alone. The driver is launched as by
+   * `MediaDriver.launchEmbedded`. The archive has no UDP channel for clients, unless `archive.controlChannel` names one
+   * or a setting enables it. The recordings stay on disk after closing.
    *
    * @throws AeronError as `launch`.
    */
@@ -85,7 +85,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   /** Stops all recordings and replays, and ends the archive and then the driver. Idempotent. */
   async close(): Promise<void> {
     try {
-      await this.driver.deliver(); // the archive is a subscriber of what it records
+      await this.driver.deliver(); // lets the archive, as a subscriber, receive the last messages first
       await this.archive.close();
     } finally {
       await this.driver.close();

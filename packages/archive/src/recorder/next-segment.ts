@@ -8,14 +8,20 @@ import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/i
 import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../storage/segment-files.ts';
 
 const STEP_LENGTH = 1024 * 1024;
-/** A recording that joins a long segment near its end must not wait for the whole next one. */
+/**
+ * Limits the steps per call, so that a recording that begins near the end of a long segment does not wait until the
+ * whole next segment is reserved.
+ */
 const STEPS_PER_CALL = 8;
 /**
- * A disk reserves a step in microseconds. A file system in memory takes as long as for writing it, and longer with each
- * step (ADR 43).
+ * A step that takes longer than this counts as slow. A disk reserves a step in microseconds. A file system in memory
+ * needs as long as for writing the bytes, and gets slower with each step (ADR 43).
  */
 const STEP_MAX_NS = 150_000;
-/** One slow step may only mean that the thread was interrupted. */
+/**
+ * Reserving stops after this many slow steps in a row. A single slow step may only mean that the thread was
+ * interrupted.
+ */
 const MAX_SLOW_STEPS_IN_A_ROW = 3;
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
@@ -32,13 +38,13 @@ export class NextSegment {
   #slowSteps = 0;
   #isReserving = true;
 
-  /** @param path that the segment will have. */
+  /** @param path the path that the segment will have. */
   constructor(files: Files, clock: Pick<Clock, 'nanoTime'>, path: string) {
     this.#files = files;
     this.#clock = clock;
     this.#path = path;
     this.#file = files.open(this.#preparedPath, 'open-or-create');
-    this.#file.truncate(0); // a crash may have left it
+    this.#file.truncate(0); // a file may be left over from a crash
   }
 
   /** Whether somebody has deleted the file. */
@@ -59,7 +65,7 @@ export class NextSegment {
         this.#slowSteps = this.#clock.nanoTime() - startNs < STEP_MAX_NS ? 0 : this.#slowSteps + 1;
         this.#isReserving = this.#slowSteps < MAX_SLOW_STEPS_IN_A_ROW;
       } catch (error) {
-        // The recording goes on as long as it can write. If it can't, that error says what is wrong.
+        // A failed reservation does not end the recording. If a write fails later, its error says what is wrong.
         this.#isReserving = false;
         this.isSpaceShort = isOutOfSpace(error);
       }
@@ -67,9 +73,9 @@ export class NextSegment {
   }
 
   /**
-   * Turns it into a segment.
+   * Turns the prepared file into the segment file.
    *
-   * @throws AeronError FILE_ACCESS if that exists already; or what the file system reports.
+   * @throws AeronError FILE_ACCESS if the segment file exists already; or what the file system reports.
    */
   take(segmentFileLength: number): OpenFile {
     if (this.#files.kind(this.#path) !== 'none') {
@@ -89,7 +95,10 @@ export class NextSegment {
     }
   }
 
-  /** It leaves the last space to other recordings, such as the snapshot that lets a cluster delete its log. */
+  /**
+   * Whether the disk has room for another step. One segment's worth of space is always left for other recordings, such
+   * as the snapshot that lets a cluster delete its log.
+   */
   #hasRoomForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
     this.isSpaceShort = usableLength < segmentFileLength - this.#reservedLength;
@@ -102,7 +111,7 @@ export class NextSegment {
   }
 }
 
-/** Whether an error says that the disk, or the user's part of it, is full. */
+/** Whether an error says that the disk is full, or that the user's disk quota is used up. */
 export function isOutOfSpace(error: unknown): boolean {
   return SPACE_CODES.has((error as { readonly code?: unknown }).code);
 }

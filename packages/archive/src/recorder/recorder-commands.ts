@@ -12,7 +12,7 @@ import type { RecordingGeometry } from '../storage/segment-files.ts';
 
 /** The conductor's knowledge about the durability of a recording. */
 export interface SyncedRecording extends RecordingGeometry {
-  /** Everything before it is on the disk already. */
+  /** Everything before this position is on the disk already. */
   readonly durablePosition: number;
   /** Counts the truncations. A sync that began before a truncation says nothing about the current data. */
   readonly revision: number;
@@ -20,11 +20,11 @@ export interface SyncedRecording extends RecordingGeometry {
 
 export interface SyncPolicy {
   /**
-   * The same values as `fileSyncLevel`. Above 0, the catalog entry and all data before the join position must be
-   * durable.
+   * The sync level, with the same values as `fileSyncLevel`. If it is above 0, the catalog entry and all data before
+   * the join position must already be durable.
    */
   readonly syncLevel: number;
-  /** Given for a protected recording. */
+  /** What the recorder writes into each confirmation besides the position. Only a protected recording has it. */
   readonly protection?: Omit<Confirmation, 'position'> | undefined;
 }
 
@@ -35,9 +35,12 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly logFile: string;
   /** The join position of the image. It must equal the stop position if the recording is extended. */
   readonly joinPosition: number;
-  /** The subscriber position of the image. The recorder moves it in place of the Image. */
+  /** The subscriber position of the image. The recorder advances this counter itself, without the Image object. */
   readonly subscriberPosition: CounterReference;
-  /** The counter `rec-pos`: the written position, or above level 0 the synced one. It starts at the join position. */
+  /**
+   * The counter `rec-pos`, which starts at the join position. It shows the written position at sync level 0, and the
+   * synced position at higher levels.
+   */
   readonly recordingPosition: CounterReference;
 }
 
@@ -77,8 +80,9 @@ export interface RecordingStoppedReply {
 }
 
 /**
- * Everything before the position survives a power failure. The conductor updates the catalog first, then the clients.
- * This reply may also follow `recordingStopped`. With a `fileSyncLevel` above 0, `rec-pos` tells the same sooner.
+ * Everything before the position survives a power failure. The conductor first updates the catalog, and then tells the
+ * clients. This reply may also come after `recordingStopped`. With a `fileSyncLevel` above 0, the counter `rec-pos`
+ * shows the durable position sooner than this reply.
  */
 export interface RecordingDurableReply {
   readonly type: 'recordingDurable';
@@ -95,7 +99,10 @@ export interface SyncFailedReply {
 
 /** A problem that operators must know about, although recordings go on. */
 export type RecordingWarning =
-  /** Usable space of the archive directory is below the threshold. `isLow` false: above it again. */
+  /**
+   * The usable space of the archive directory has fallen below the threshold or, if `isLow` is false, has risen above
+   * it again.
+   */
   | {
       readonly kind: 'lowSpace';
       readonly usableBytes: number;

@@ -36,17 +36,17 @@ const COMMANDS_PER_CYCLE = 10;
  * second.
  */
 const WATCH_INTERVAL_NS = 100_000_000;
-/** The interval while nothing is written. */
+/** The interval for the same checks while nothing is written. */
 const QUIET_WATCH_INTERVAL_NS = 500_000_000;
 /**
- * The length of a duty cycle while frames keep coming. The rest of a cycle takes half as long as a short write, and
- * would delay each write.
+ * While frames keep coming, one duty cycle goes on writing for this long. The other work of a cycle takes half as long
+ * as a short write, so doing it after every write would delay each write.
  */
 const BUSY_CYCLE_NS = 500_000;
 /**
- * After a write, the recorder polls this often for another frame before it ends its duty cycle. That takes a few
- * microseconds: long enough for a publisher that awaits each message to send the next one, which is then written at
- * once.
+ * After a write, the recorder polls up to this many times for another frame before it ends its duty cycle. That takes a
+ * few microseconds. It is long enough for a publisher that awaits each message to send the next message, which is then
+ * written at once.
  */
 const EMPTY_POLLS_MAX = 400;
 
@@ -57,7 +57,7 @@ export interface RecorderDependencies extends Omit<RecordingDependencies, 'store
     Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
   /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
   readonly hasThreadToItself?: () => boolean;
-  /** An empty one. Default: one that polls. */
+  /** An empty schedule for the recorder's jobs. By default the recorder creates a schedule that polls. */
   readonly schedule?: Schedule;
 }
 
@@ -73,7 +73,7 @@ interface Recording {
   readonly job: Job;
   /** Undefined while nothing is recorded. */
   session: RecordingSession | undefined;
-  /** Its syncs are done, or one has failed. */
+  /** Whether the recording's syncs are done, or one of them has failed. */
   isOver: boolean;
 }
 
@@ -85,7 +85,7 @@ export class Recorder implements Agent {
   readonly #onError: ErrorHandler;
   /** By recording id. */
   readonly #recordings = new Map<number, Recording>();
-  /** The jobs of those that wait for a sync. */
+  /** The jobs of the recordings that are waiting for a sync. */
   readonly #syncing: Job[] = [];
   readonly #watchJob: Job;
   readonly #stopListening: () => void;
@@ -182,7 +182,7 @@ export class Recorder implements Agent {
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
-        this.#failSync(sync, error); // clearing the tail syncs the file
+        this.#failSync(sync, error); // the error may come from a sync, because clearing the tail syncs the file
       }
       const failure = failureOf(error);
       this.#warnIfFull(failure);
@@ -278,7 +278,7 @@ export class Recorder implements Agent {
       }
       this.#dependencies.store.clearTail(sync.recording, position);
     } catch (error) {
-      this.#failSync(sync, error); // clearing the tail syncs the file
+      this.#failSync(sync, error); // counts as a failed sync, because clearing the tail syncs the file
     }
   }
 
@@ -298,7 +298,11 @@ export class Recorder implements Agent {
     this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
-  /** Finds or creates it, and makes it due. @param position a lower bound of the written position. */
+  /**
+   * Finds or creates the state of a recording, and wakes its job.
+   *
+   * @param position a lower bound of the written position.
+   */
   #recordingOf(described: SyncedRecording, position: number): Recording {
     const recording: Recording = this.#recordings.get(described.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, described),
@@ -333,8 +337,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * After a failed sync the operating system may drop the unwritten data. Another sync could succeed nevertheless, so
-   * none is tried. The recording ends, so that it has no gap.
+   * Ends a recording after a failed sync, so that the recording has no gap. The sync is not retried: the operating
+   * system may have dropped the unwritten data, and a second sync could report success nevertheless.
    */
   #failSync(sync: RecordingSync, error: unknown): void {
     const { recordingId } = sync.recording;
@@ -362,7 +366,7 @@ export class Recorder implements Agent {
       this.#lastWatchNs = nowNs;
       this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
       this.#checkDisk();
-      // Nothing signals that an image has gone.
+      // No wake-up announces that an image has gone, so wake each recording to let it check.
       for (const { job } of this.#recordings.values()) {
         job.wake();
       }
@@ -386,8 +390,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * The disk may have filled up since the last check. The next check is delayed, or it could withdraw the warning
-   * before it is sent.
+   * Warns at once if a recording has failed for lack of space, because the disk may have filled up since the last
+   * check. The next check is postponed, because it could otherwise withdraw the warning before the warning is sent.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -398,13 +402,17 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Warns when space has become low, and when it has recovered. `isShort`: a recording lacks room for a segment. */
+  /**
+   * Warns when space has become low, and when it has recovered. `isShort` says that a recording lacks room for its next
+   * segment.
+   */
   #watchSpace({ isShort = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // `isShort` ends whenever a recording begins a segment. So the disk stays low until its free space has grown.
+      // `isShort` turns false whenever a recording begins a segment, even if no space was freed. So the disk counts as
+      // low until its free space has grown.
       const shortBytes = Math.max(this.#shortUsableBytes, isShort ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, shortBytes);
       this.#shortUsableBytes = isLow ? shortBytes : 0;

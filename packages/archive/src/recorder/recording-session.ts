@@ -47,9 +47,15 @@ import { NextSegment } from './next-segment.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
 import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
-/** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
+/**
+ * The shortest interval between checks for the end of the stream. A check is costly while the stream is open: it
+ * allocates, and takes a cache line from the publisher.
+ */
 const END_CHECK_INTERVAL_NS = 50_000;
-/** Each write shows whether the image is still there. */
+/**
+ * How long after a write the recorder checks whether the image is still there. No earlier check is needed, because each
+ * write shows that too.
+ */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /** A recording that waits for its syncs holds back the publisher when it is this many bytes ahead of them. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
@@ -72,15 +78,15 @@ export class RecordingSession {
   isEnded = false;
   /** Whether the last call of `doWork` may have left frames behind. */
   hasMore = false;
-  /** Whether it has left them because it is too far ahead of its syncs. */
+  /** Whether `doWork` has left frames unwritten because the recording is too far ahead of its syncs. */
   isHeldBack = false;
-  /** The reason why it ends early. */
+  /** The reason why the recording ends early, if it does. */
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
   writtenNs = Number.NEGATIVE_INFINITY;
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
-  /** Wakes those who wait for the counter `rec-pos`. */
+  /** Wakes the threads that wait for the counter `rec-pos`. */
   readonly #recorded: WaitQueue;
   /** Wakes the publisher each time the subscriber position has advanced by a step. */
   readonly #consumed: WaitQueue;
@@ -124,7 +130,7 @@ export class RecordingSession {
     return this.sync.recording.recordingId;
   }
 
-  /** Everything before it counts as recorded. */
+  /** Everything before this position counts as recorded. */
   get position(): number {
     return this.awaitsSync ? this.sync.durablePosition : this.writer.position;
   }
@@ -205,13 +211,14 @@ export class RecordingSession {
   }
 }
 
-/** @param length of whole frames. */
+/** Whether any frame in a range is the last frame of a message. The range must consist of whole frames. */
 function hasMessageEnd({ view }: AtomicBuffer, offset: number, length: number): boolean {
   for (let at = offset; at >= offset && at < offset + length; ) {
     if ((view.getUint8(at + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
       return true;
     }
-    // The length lies in shared memory, where a publisher can change it. The minimum step makes this loop end.
+    // The frame length lies in shared memory, where a publisher can change it. Advancing by at least `FRAME_ALIGNMENT`
+    // ensures that this loop ends.
     at += Math.max((view.getInt32(at, true) + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT, FRAME_ALIGNMENT);
   }
   return false;
@@ -238,7 +245,10 @@ export interface SegmentDependencies {
   readonly store: SegmentStore;
   /** Java Aeron's payload checksum. It takes the place of the frame checksum in data frames. */
   readonly checksum: Checksum | undefined;
-  /** Room for the longest write, since term memory must not be changed. */
+  /**
+   * Returns a buffer that holds the longest write. Checksums are stored in a copy of the frames, because term memory
+   * must not be changed.
+   */
   readonly copyBuffer: () => AtomicBuffer;
 }
 
@@ -255,7 +265,7 @@ class SegmentWriter implements OpenSegment {
   /**
    * Opens the segment that holds `position`.
    *
-   * @param epoch for the frame checksums, if the recording is protected.
+   * @param epoch the epoch for the frame checksums, if the recording is protected.
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
    * is missing; or what the file system reports.
    */
@@ -290,7 +300,7 @@ class SegmentWriter implements OpenSegment {
       try {
         this.#rollOver(); // as in Java Aeron, an empty segment follows a full one
       } catch {
-        // Only a further block needs the file. Its append tries again, and reports the error.
+        // The new file is not needed until the next block. The append of that block tries again, and reports the error.
       }
     }
   }
@@ -299,13 +309,14 @@ class SegmentWriter implements OpenSegment {
    * Writes the current segment again if somebody has deleted its file. The content can be read as long as the old file
    * is open. The copy is synced, because a part of it may already count as durable.
    *
-   * @returns its path in that case.
+   * @returns the path of the restored segment; undefined if the file was not deleted.
    */
   restoreDeletedSegment(): string | undefined {
     if (this.file.linkCount() > 0) {
       return undefined;
     }
-    this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition); // another file may have its name
+    // another file may have been created under the segment's name
+    this.#dependencies.store.remove(this.#recording.recordingId, this.basePosition);
     const file = this.#create(this.basePosition);
     try {
       copyRange(this.file, file, 0, this.position - this.basePosition);
@@ -313,7 +324,7 @@ class SegmentWriter implements OpenSegment {
       this.#dependencies.files.syncDirectory(this.#dependencies.store.directory);
     } catch (error) {
       file.close();
-      this.#dependencies.files.deleteFile(file.path); // or the next attempt would find it
+      this.#dependencies.files.deleteFile(file.path); // otherwise the next attempt would find this incomplete file
       throw error;
     }
     this.file.close();

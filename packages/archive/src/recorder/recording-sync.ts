@@ -42,21 +42,23 @@ export interface OpenSegment {
 }
 
 export class RecordingSync {
-  /** Recorded up to here. */
+  /** The position up to which frames have been written. */
   writtenPosition: number;
-  /** Everything before it is on the disk. */
+  /** Everything before this position is on the disk. */
   durablePosition: number;
   /** The durable position to report to the conductor. */
   checkpointPosition: number;
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
   isStopped = true;
-  /** While a session records: its open file, so that a sync opens none. */
+  /**
+   * The open segment of the recording session, while there is one. A sync uses it instead of opening the file again.
+   */
   segment: OpenSegment | undefined;
   /** No message ends between this position and the written one, so nobody waits for a sync of those bytes. */
   fragmentsPosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
-  /** Open from a confirmation until its sync. */
+  /** The commit file. It stays open from the write of a confirmation until the sync of that confirmation. */
   #commitFile: OpenFile | undefined;
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
@@ -69,7 +71,7 @@ export class RecordingSync {
   /** Positions up to here become durable only when their confirmation is on the disk. */
   #awaitedEnd = 0;
   #syncedPosition: number;
-  /** Syncs go on without delay up to here. */
+  /** Up to this position, each sync starts without waiting for the interval. */
   #target = 0;
   #nextStartNs = Number.POSITIVE_INFINITY;
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
@@ -103,7 +105,7 @@ export class RecordingSync {
     return this.#syncs !== undefined || this.#confirmationSync !== undefined;
   }
 
-  /** The time at which `doWork` has work that no wake-up announces. */
+  /** The time by which `doWork` must be called even if nothing wakes the thread. */
   get nextDeadlineNs(): number {
     const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#target);
     return Math.min(
@@ -113,7 +115,10 @@ export class RecordingSync {
     );
   }
 
-  /** Adopts the conductor's state. After a truncation, a running sync counts only if it fails. */
+  /**
+   * Adopts the conductor's state of the recording. After a truncation, the success of a sync that is still running is
+   * ignored, but its failure still counts.
+   */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
       const { durablePosition } = recording;
@@ -140,7 +145,8 @@ export class RecordingSync {
   onStopped(): void {
     this.isStopped = true;
     if (this.#syncLevel === 0) {
-      this.#protection = undefined; // the recording may be purged before its last sync ends
+      // write no more confirmations, because the recording may be purged before its last sync ends
+      this.#protection = undefined;
     }
     if (this.#syncLevel > 0 || this.#dependencies.config.fileSyncIntervalNs > 0) {
       this.request();
@@ -170,7 +176,10 @@ export class RecordingSync {
     return workCount;
   }
 
-  /** Blocks until all is durable. Nobody will learn whether a running sync fails, so its data is written again. */
+  /**
+   * Blocks until all written data is durable. It does not wait for a running sync, whose failure would go unnoticed, so
+   * it writes all unsynced data again.
+   */
   finishNow(): void {
     this.#dependencies.store.rewrite(this.recording, this.durablePosition, this.writtenPosition);
     this.#note(this.writtenPosition, (file) => file.syncData());
@@ -179,8 +188,8 @@ export class RecordingSync {
   }
 
   /**
-   * After a failure the recording is cut at its durable position. A later confirmation would make that look like
-   * damage.
+   * Sets the confirmation in the commit file back to the durable position. After a failure the recording is cut at that
+   * position, and a confirmation beyond it would make the cut look like damage.
    */
   retractConfirmation(): void {
     try {
@@ -188,7 +197,8 @@ export class RecordingSync {
         this.#note(this.durablePosition, (file) => file.syncData());
       }
     } catch {
-      // The caller reports the first failure. The stop of the recording overrules the confirmation too.
+      // This error can be ignored. The caller reports the first failure, and the stop of the recording overrules the
+      // confirmation anyway.
     }
   }
 
@@ -248,7 +258,8 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      // Without the first confirmation in a segment, the loss of that whole file would look like an unfinished write.
+      // The first confirmation in a segment must reach the disk before the position counts as durable. Without it, the
+      // loss of the whole segment file would look like an unfinished write.
       if (position > this.#namedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
       }

@@ -13,9 +13,9 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import type { SegmentReader } from '../storage/segment-store.ts';
 import type { StartReplayCommand } from './replayer-commands.ts';
 
-/** Every data frame is shorter, so one read finds it. */
+/** The search reads this many bytes at a time. Every data frame is shorter, so one read finds its header. */
 const READ_LENGTH = 64 * 1024;
-/** Only padding is longer. The search ends here, because other replays wait for it. */
+/** The search gives up after this many bytes, because other replays have to wait for it. Only padding is longer. */
 const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;
@@ -35,8 +35,8 @@ export function isFrameOf(recording: Recording, position: number, buffer: Atomic
 /**
  * Searches backwards for the frame that contains an aligned position.
  *
- * @param reader has the segment of the position open.
- * @returns stream positions; undefined in damaged data or deep inside long padding.
+ * @param reader a reader that has opened the segment of that position.
+ * @returns the start and end position of the frame; undefined in damaged data, or deep inside long padding.
  */
 export function enclosingFrame(
   reader: SegmentReader,

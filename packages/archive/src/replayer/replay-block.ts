@@ -19,11 +19,12 @@ import type { ReplayPublication } from './replay-publication.ts';
 /**
  * Rewrites the complete data frames that begin before `limit`, up to the first padding frame.
  *
- * @param publication whose current term holds the frames.
- * @param offset of the first frame in the term.
- * @param firstFrameLength length of that frame. The term does not hold it yet, so that subscribers don't see the frame.
- * @param end offset in the term after the last byte that was read from the recording.
- * @returns the end offset of the rewritten frames; `offset` if the first one is not complete.
+ * @param publication the publication whose current term holds the frames.
+ * @param offset the offset of the first frame in the term.
+ * @param firstFrameLength the length of the first frame. It is not stored in the term yet, so that subscribers don't
+ * see the frame.
+ * @param end the offset in the term after the last byte that was read from the recording.
+ * @returns the end offset of the rewritten frames; `offset` if the first frame is not complete.
  */
 export function rewriteFrames(
   publication: ReplayPublication,
@@ -55,7 +56,8 @@ export function rewriteFrames(
     }
     words[index + sessionIdWord] = sessionId;
     words[index + streamIdWord] = streamId;
-    // A branch, so that the processor need not wait for the length of each frame while they are all alike.
+    // Change the step only when the frame length changes. While all frames are equally long, the processor predicts
+    // this branch, and need not wait for each length to be loaded.
     if (frameLength > step || frameLength < step - alignmentMask) {
       step = (frameLength + alignmentMask) & ~alignmentMask;
     }

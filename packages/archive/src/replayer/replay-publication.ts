@@ -82,9 +82,10 @@ export class ReplayPublication {
   }
 
   /**
-   * Makes data frames visible that were written to the term at the position, except for the length of the first one.
+   * Makes a block of data frames visible to subscribers. The caller has already written the frames to the term at
+   * `position`, all but the length field of the first frame.
    *
-   * @param length bytes of all of them.
+   * @param length the total length of the frames in bytes.
    */
   commitBlock(firstFrameLength: number, length: number): void {
     commitBlockExclusive(this.#log, firstFrameLength, length);

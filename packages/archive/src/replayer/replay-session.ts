@@ -46,7 +46,7 @@ export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';
 
 export class ReplaySession {
   readonly replaySessionId: bigint;
-  /** Calls `doWork`. Close it before the session. */
+  /** The job that calls `doWork`. Close the job before the session. */
   readonly job: Job;
   readonly #command: StartReplayCommand;
   readonly #dependencies: ReplayDependencies;
@@ -56,7 +56,10 @@ export class ReplaySession {
   readonly #store: SegmentStore;
   readonly #deadlineNs: number;
   #verifier: FrameVerifier | undefined;
-  /** The last frame that was verified alone. It may wait for the bound of the replay. */
+  /**
+   * The position of the last frame that was verified on its own. Such a frame may have to wait until the bound of the
+   * replay moves, and is not verified again meanwhile.
+   */
   #heldPosition = -1;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */
@@ -100,7 +103,7 @@ export class ReplaySession {
     return this.#state;
   }
 
-  /** Everything before it was sent. */
+  /** Everything before this position was sent. */
   get position(): number {
     return this.#position;
   }
@@ -110,7 +113,7 @@ export class ReplaySession {
     return this.#position >= this.#replayLimit;
   }
 
-  /** The reason why it ended early, if a client must be told. */
+  /** The reason why the replay ended early, if a client must be told. */
   get failure(): ArchiveFailure | undefined {
     return this.#failure;
   }
@@ -134,7 +137,7 @@ export class ReplaySession {
     }
   }
 
-  /** Some recording has stopped or is extended. */
+  /** Called when any recording has stopped or is extended. Changes that don't concern this replay are ignored. */
   onRecordingChanged(change: RecordingEndedCommand | EpochBegunCommand): void {
     const { readLimit, recordingId } = this.#command;
     if (change.type === 'epochBegun') {
@@ -234,10 +237,10 @@ export class ReplaySession {
   }
 
   /**
-   * Reads straight into the term. The length of the first frame comes last, so nobody sees the others before they are
-   * complete.
+   * Reads a block of frames straight into the term. The length of the first frame is written last, so that subscribers
+   * see no frame before the block is complete.
    *
-   * @param frameLength of the first frame, whose header was read.
+   * @param frameLength the length of the first frame, whose header has been read.
    */
   #sendBlock(frameLength: number, length: number): number {
     const { header, checksum, clock, fileIo } = this.#dependencies;
@@ -282,7 +285,10 @@ export class ReplaySession {
     return Math.min(this.#readLimit - this.#position, fileIoMaxLength, termRemaining);
   }
 
-  /** A longer frame is damaged: waiting for the rest of it would never end. */
+  /**
+   * The greatest length that the frame at the position can have. A longer frame is damaged, and waiting for the rest of
+   * it would never end.
+   */
   #maxFrameLength(isPadding: boolean): number {
     const { termBufferLength, fileIoMaxLength } = this.#command;
     const termRemaining = termBufferLength - computeTermOffsetFromPosition(this.#position, termBufferLength);
@@ -318,7 +324,8 @@ export class ReplaySession {
       return false;
     }
     const before = this.#readLimit;
-    const isOpen = counter.isOurs; // first, so that the value is the last one if the counter is closed
+    // Check this before reading the value. If the counter is closed, the value is then sure to be its last.
+    const isOpen = counter.isOurs;
     this.#readLimit = Math.max(before, counter.get() ?? before);
     if (!isOpen) {
       this.#endAt(this.#readLimit);
@@ -326,7 +333,7 @@ export class ReplaySession {
     return !isOpen || this.#readLimit > before;
   }
 
-  /** The recording does not grow beyond `position`. */
+  /** Makes the replay end at `position` at the latest, because the recording will not grow beyond it. */
   #endAt(position: number): void {
     this.#limitCounter = undefined;
     this.#readLimit = position;
@@ -386,19 +393,22 @@ export class FreshPages {
   /** Undefined after a failure. The replay then works with page faults. */
   #file: OpenFile | undefined;
 
-  /** @param position of the first frame of the log. */
+  /** @param position the position of the first frame that will be written to the log. */
   constructor(files: Files, logFile: string, termLength: number, position: number) {
     this.#termsLength = PARTITION_COUNT * termLength;
     this.#endPosition = position + this.#termsLength;
     try {
-      // Now, because a restarted driver may give this name to another log.
+      // Open the file now, because later a restarted driver may give this name to another log.
       this.#file = files.open(logFile, 'read-write');
     } catch {
       this.#file = undefined;
     }
   }
 
-  /** Prepares a range of one term that the caller is about to write. It must contain only zeros. */
+  /**
+   * Creates and maps the pages of a range that the caller is about to write. The range must lie within one term, and
+   * must contain only zeros.
+   */
   provide(termBuffer: AtomicBuffer, position: number, length: number): void {
     if (this.#file === undefined || length < FAULT_LENGTH || position >= this.#endPosition) {
       return;
@@ -408,7 +418,7 @@ export class FreshPages {
         this.#file.write((position + done) % this.#termsLength, ZEROS, 0, Math.min(ZEROS.length, length - done));
       }
     } catch {
-      this.close(); // files of huge pages can't be written
+      this.close(); // a file that is backed by huge pages does not support writes
       return;
     }
     for (let done = 0; done < length; done += FAULT_LENGTH) {

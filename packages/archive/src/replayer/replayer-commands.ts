@@ -41,7 +41,7 @@ export interface StartReplayCommand {
   /** The length in bytes. */
   readonly termBufferLength: number;
   readonly initialTermId: number;
-  /** Given if each frame is to be verified. */
+  /** The epochs to verify each frame against. If they are left out, frames are not verified against epochs. */
   readonly spans?: readonly EpochSpan[] | undefined;
 }
 
@@ -59,8 +59,9 @@ export interface StopReplayCommand {
 }
 
 /**
- * A live recording has stopped. Replays whose `readLimit` is its `rec-pos` end there. The conductor sends it before it
- * closes the counter, whose value may be gone when the replayer next looks.
+ * A live recording has stopped. Replays whose `readLimit` is that recording's `rec-pos` end at the stop position. The
+ * conductor sends this command before it closes the counter, because the counter's value may be gone when the replayer
+ * next reads it.
  */
 export interface RecordingEndedCommand {
   readonly type: 'recordingEnded';
@@ -77,16 +78,17 @@ export interface ReplayStartedReply {
 }
 
 /**
- * The replayer has finished with the replay and its log. Always the last reply about a replay; also without
- * `replayStarted`.
+ * The replayer has finished with the replay and its log. This is always the last reply about a replay, and it is sent
+ * even if `replayStarted` was not.
  */
 export interface ReplayEndedReply {
   readonly type: 'replayEnded';
   readonly replaySessionId: bigint;
-  /** Everything before it was sent. */
+  /** Everything before this position was sent. */
   readonly position: number;
   /**
-   * True if all was sent: close the publication normally. False after a stop, a lost connection or an error: revoke it.
+   * True if everything was sent, and the conductor then closes the publication normally. False after a stop, a lost
+   * connection or an error, and the conductor then revokes the publication.
    */
   readonly isComplete: boolean;
   readonly error?: ArchiveFailure;

@@ -22,13 +22,16 @@ import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';
 
 const COMMANDS_PER_CYCLE = 10;
-/** Nothing signals that the subscribers of a replay have gone, or have stalled for too long. */
+/**
+ * An idle replay is checked at this interval, because no wake-up announces that its subscribers have gone, or have
+ * stalled for too long.
+ */
 const IDLE_VISIT_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
 export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header' | 'checksum'> {
   readonly config: ReplayDependencies['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
-  /** An empty one. Default: one that polls. */
+  /** An empty schedule for the replayer's jobs. By default the replayer creates a schedule that polls. */
   readonly schedule?: Schedule;
 }
 

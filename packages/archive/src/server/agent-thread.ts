@@ -21,7 +21,7 @@ import { type ArchiveQueueContents, createRecorder, createReplayer, threadQueues
 
 type ThreadName = 'recorder' | 'replayer';
 
-/** Plain data: it goes to another thread. */
+/** What the thread of the recorder or the replayer starts with. It is plain data, so that it can be sent there. */
 export interface AgentThreadData {
   readonly thread: ThreadName;
   readonly config: ArchiveConfig;
@@ -60,7 +60,8 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
   const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
   const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
-  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
+  // Unmap explicitly, because a mapping outlives its thread and would keep the shared memory in use until the process
+  // ends.
   const unmap = (): void => {
     common.wakeFile?.close();
     cnc.close();

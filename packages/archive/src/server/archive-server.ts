@@ -73,11 +73,11 @@ interface Resources {
 }
 
 /**
- * Resolves when the archive can serve clients.
+ * Assembles the archive, and resolves when it can serve clients.
  *
  * @throws AeronError ACTIVE_MARK_FILE if another archive uses the directory; DRIVER_TIMEOUT without a media driver;
- * REGISTRATION if that refuses the control channels; ARCHIVE if the directory has an incompatible version; or what the
- * file system reports.
+ * REGISTRATION if the driver refuses the control channels; ARCHIVE if the directory has an incompatible version; or
+ * what the file system reports.
  */
 export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
   const { platform, config, hooks, signal } = setup;
@@ -208,7 +208,7 @@ function newDependencies(
   });
 }
 
-/** The mark file goes last: from then on another archive may use the directory. */
+/** Closes the resources. The mark file is closed last, because from then on another archive may use the directory. */
 function release({ markFile, errors, servedDirectory, storage, aeron }: Resources): void {
   servedDirectory.close();
   try {
@@ -224,7 +224,7 @@ function release({ markFile, errors, servedDirectory, storage, aeron }: Resource
 // The archive as a client of its media driver.
 
 /**
- * Waits for the driver, if it is not there yet. The conductor invokes the client.
+ * Connects to the media driver, and waits for it if it is not running yet. The conductor invokes the resulting client.
  *
  * @throws AeronError DRIVER_TIMEOUT.
  */
@@ -251,7 +251,6 @@ function connectToDriver(
 /**
  * Adds the subscriptions for the requests of clients.
  *
- * @param unavailableImageHandler told when a client has gone.
  * @throws RegistrationError if the driver refuses a channel.
  */
 function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<readonly Subscription[]> {
@@ -260,7 +259,8 @@ function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<r
     const uri = ChannelUri.parse(config.controlChannel);
     uri.put('sparse', String(config.controlTermBufferSparse));
     if (hasTransportSecurity(aeron.countersReader) && !uri.containsKey('security')) {
-      uri.put('security', 'replicas'); // backups and standbys copy recordings
+      // Admit keys with the role `replica` too, because backups and standbys copy recordings.
+      uri.put('security', 'replicas');
     }
     subscriptions.push(aeron.addSubscription(uri.toString(), config.controlStreamId));
   }

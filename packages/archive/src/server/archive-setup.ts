@@ -20,7 +20,7 @@ export interface ArchiveHooks {
   readonly notice: (text: string) => void;
 }
 
-/** Code that decides about clients. */
+/** The code that decides which clients may connect, and what they may do. */
 export interface ArchiveSecurity {
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
@@ -34,13 +34,13 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver that runs in the same thread and only when it is invoked. */
   readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
-  /** Ends the start. */
+  /** Aborts the start of the archive. */
   readonly signal: AbortSignal | undefined;
 }
 
 // Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself.
 
-/** Aeron's names are accepted too. */
+/** The built-in authenticators by name. Java Aeron's class names are accepted too. */
 const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
   ['io.aeron.security.DefaultAuthenticatorSupplier', ALLOW_ALL_AUTHENTICATOR],
 ]);

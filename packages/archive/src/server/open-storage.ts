@@ -91,7 +91,10 @@ export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecor
   return hasNoData || listCommitFiles(files, archiveDirectoryName).length > 0;
 }
 
-/** Catalog and commit files restore each other. */
+/**
+ * Replaces the catalog and any commit files that can't be read. Their content is not lost, because the catalog and the
+ * commit files can be restored from each other.
+ */
 function replaceUnreadableFiles(files: Files, directory: string, notice: ArchiveHooks['notice']): void {
   const commitFilePaths = listCommitFiles(files, directory).map((recordingId) =>
     commitFilePath(directory, recordingId),
@@ -120,7 +123,12 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], n
   }
 }
 
-/** Names the settings now if all recordings are protected. @returns a function that names them if that was not done. */
+/**
+ * Prepares the warnings about settings that weaken protected recordings. If all recordings are protected, it issues the
+ * warnings at once.
+ *
+ * @returns a function that issues the warnings, unless they have been issued before.
+ */
 function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice']): () => void {
   const texts = [
     config.protectedSyncLevel === 0 &&

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads and writes that lose no more than the sectors that a disk can't read. The contents need checksums. */
+/**
+ * Reads and writes files that have bad sectors, so that only the unreadable sectors are lost. Those sectors read as
+ * zeros, so the contents need checksums to show the loss.
+ */
 import type { OpenFile } from '@aeron/core/internal';
 import { SECTOR_LENGTH } from './commit-file.ts';
 import { PAGE_LENGTH } from './recording-end.ts';
@@ -29,10 +32,11 @@ export function readAroundBadSectors(file: OpenFile, position: number, target: U
 }
 
 /**
- * A disk replaces a bad sector only when all of it is written. So the rest of such a sector at either end of the range
- * becomes zeros, also beyond the end of the file.
+ * Writes bytes to a range that may contain bad sectors. A disk replaces a bad sector only when the whole sector is
+ * written. So if the range begins or ends within a bad sector, the rest of that sector is filled with zeros, even
+ * beyond the end of the file.
  *
- * @returns whether that was needed.
+ * @returns whether such a sector had to be filled.
  */
 export function writeOverBadSectors(file: OpenFile, position: number, bytes: Uint8Array): boolean {
   const end = position + bytes.length;
@@ -45,7 +49,7 @@ export function writeOverBadSectors(file: OpenFile, position: number, bytes: Uin
       throw error;
     }
   }
-  // The operating system reads a page before it writes a part of it.
+  // Write whole pages. To write a part of a page, the operating system would first read the page, and fail.
   const start = position - (position % PAGE_LENGTH);
   const pages = new Uint8Array(Math.ceil(end / PAGE_LENGTH) * PAGE_LENGTH - start);
   readAroundBadSectors(file, start, pages.subarray(0, position - start));

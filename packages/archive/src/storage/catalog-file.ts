@@ -27,13 +27,16 @@ import { ownerOf } from './recording-owner.ts';
 /** The location, the initial length and the sync level of the catalog. */
 export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalogCapacity' | 'catalogFileSyncLevel'>;
 
-/** Takes lengths of the file in bytes. */
+/** Called with the old and the new length of the catalog file, in bytes. */
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
-/** A change is forced to disk as the sync level says, at once, by `pollDurable`, or only along with another change. */
+/**
+ * When a change is forced to disk: as the sync level says (`configured`), at once (`always`), by `pollDurable`
+ * (`later`), or only along with another change (`never`).
+ */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
-/** Offsets are int32 in Java Aeron. */
+/** The maximum length of the file, because Java Aeron's offsets into the catalog are int32. */
 const MAX_CAPACITY = 2 ** 31 - 1;
 
 const headerFlyweight = new CatalogHeaderFlyweight();
@@ -45,11 +48,13 @@ export class CatalogFile {
   #file: OpenFile;
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
-  /** Changes are numbered. The first one is whatever the last archive has left unsynced. */
+  /**
+   * The number of the last change. It starts at 1, which stands for whatever the previous archive has left unsynced.
+   */
   #changeCount = 1;
   #durableCount = 0;
   #background: { readonly syncs: readonly FileSync[]; readonly changeCount: number } | undefined;
-  /** A sync may have failed, so the operating system may never write what it covered. */
+  /** Whether a sync may have failed. If so, the operating system may never write the data that the sync covered. */
   #isInDoubt = false;
   #writtenLength = 0;
 
@@ -60,7 +65,8 @@ export class CatalogFile {
     this.#config = config;
     this.#path = `${config.archiveDirectoryName}/${CATALOG_FILE_NAME}`;
     if (files.kind(this.#path) === 'none') {
-      // Before the file exists, or a start that fails here would be the last to try.
+      // Sync the parent directories before creating the file. Once the file exists, later starts skip this step, so a
+      // failed sync would never be repeated.
       syncNamesAbove(files, config.archiveDirectoryName);
     }
     this.#file = files.open(this.#path, 'open-or-create');
@@ -80,16 +86,17 @@ export class CatalogFile {
     return this.#content;
   }
 
-  /** Valid until the next call. */
+  /** The header of the catalog. The flyweight is shared, and valid only until the next call. */
   get header(): CatalogHeaderFlyweight {
     return headerFlyweight.wrapWithoutHeader(this.#content, 0);
   }
 
   /**
-   * Writes the header of a new catalog, or checks the one that is there.
+   * Writes the header of a new catalog, or checks the header of an existing one.
    *
-   * @param isOwnVersion whether other files show that the directory has our version. Then another header is damage.
-   * @throws ArchiveError if an incompatible version wrote it.
+   * @param isOwnVersion whether other files show that the directory has our version. If so, an unexpected header counts
+   * as damage, and is written again.
+   * @throws ArchiveError if an incompatible version wrote the catalog.
    */
   initialiseHeader(isOwnVersion: boolean): void {
     const { version, length, alignment, nextRecordingId } = this.header;
@@ -138,7 +145,7 @@ export class CatalogFile {
     }
   }
 
-  /** Returns once the changes are on the disk, whatever the sync level. Those with the sync `never` may be missing. */
+  /** Blocks until the changes are on the disk, whatever the sync level. Changes made with `never` may be missing. */
   makeDurable(): void {
     if (this.#durableCount < this.#changeCount) {
       this.#syncContent();
@@ -155,7 +162,7 @@ export class CatalogFile {
   /**
    * Syncs in the background.
    *
-   * @returns whether the changes up to this one are on the disk.
+   * @returns whether all changes up to the number `changeCount` are on the disk.
    * @throws Error of the disk.
    */
   pollDurable(changeCount: number): boolean {
@@ -240,7 +247,10 @@ export class CatalogFile {
     }
   }
 
-  /** Windows refuses to replace a file that is open. Elsewhere it stays open, so that a failure changes nothing. */
+  /**
+   * Renames the new file over the catalog. The old file normally stays open, so that a failure changes nothing. Windows
+   * refuses to replace an open file, so there the old file is closed first.
+   */
   #renameIntoPlace(newPath: string): void {
     try {
       this.#files.rename(newPath, this.#path);
@@ -278,7 +288,7 @@ export class CatalogFile {
     try {
       this.#file.write(offset, this.#content.bytes, offset, length);
     } catch {
-      // The caller throws the error that came first. The disk does not take writes at all then.
+      // The disk takes no writes at all. Ignore this error, because the caller throws the error that came first.
     }
   }
 
@@ -327,7 +337,7 @@ export interface CatalogFilter {
 type Indexed = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
 type Row = Indexed & { readonly owner: string | undefined };
 
-/** All its lists are sorted by recording id. */
+/** An index of the recordings, over all streams and by stream. All its lists are sorted by recording id. */
 export class CatalogIndex {
   readonly #all: Row[] = [];
   readonly #byStream = new Map<number, Row[]>();

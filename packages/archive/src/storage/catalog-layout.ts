@@ -26,7 +26,7 @@ import { AtomicBuffer, MESSAGE_HEADER_LENGTH } from '@aeron/core/internal';
 import { descriptorProblem, type RecordingDescriptor } from './recording-descriptor.ts';
 
 export const CATALOG_FILE_NAME = 'archive.catalog';
-/** Version of catalog, segment files and mark file together. */
+/** The one format version that covers the catalog, the segment files and the mark file. */
 export const ARCHIVE_FILES_VERSION: number = composeVersion(3, 1, 0);
 /** Bytes in front of the first entry. */
 export const CATALOG_HEADER_LENGTH = 32;
@@ -34,9 +34,12 @@ export const CATALOG_HEADER_LENGTH = 32;
 export const ENTRY_HEADER_LENGTH = 32;
 /** The length of an entry is a multiple of this many bytes. */
 export const ENTRY_ALIGNMENT = 64;
-/** Up to version 2, header and entries took this many bytes each, and the header did not state an alignment. */
+/** Up to version 2, the header and each entry took this many bytes, and the header did not state an alignment. */
 const OLD_ENTRY_LENGTH = 1024;
-/** Higher ids only come from damage. All that follow them are still exact numbers. */
+/**
+ * The highest valid recording id. A higher id can only come from damage. The limit leaves room, so that the ids
+ * assigned after it are still exact JavaScript numbers.
+ */
 export const MAX_RECORDING_ID: number = 2 ** 52;
 const STATES: ReadonlySet<number> = new Set(Object.values(RecordingState));
 
@@ -45,17 +48,17 @@ export interface CatalogEntry {
   readonly recordingId: number;
   /** Offset of the entry header in the file. */
   readonly offset: number;
-  /** Bytes with header and padding. */
+  /** The length of the entry in bytes, including its header and padding. */
   readonly length: number;
   /** The reason why the description is invalid. Such a recording can't be used. */
   readonly problem: string | undefined;
-  /** The number of its last change since the file was opened. */
+  /** The file's change count at the last change of this entry. Changes are counted from the opening of the file. */
   readonly changeCount?: number;
 }
 
 /** A part of a catalog that can't be used. */
 export interface CatalogProblem {
-  /** Undefined if the id is lost with the rest of the entry. */
+  /** The id of the affected recording. Undefined if the id was lost with the rest of the entry. */
   readonly recordingId: number | undefined;
   /** The offset in the file at which the damage starts. */
   readonly offset: number;
@@ -71,7 +74,7 @@ export interface CatalogScan {
 
 const flyweight = new RecordingDescriptorFlyweight();
 
-/** Bytes of an entry with header and padding. */
+/** The length of an entry in bytes, including its header and padding. */
 export function entryLength(fields: RecordingDescriptorFields, alignment: number): number {
   const { strippedChannel, originalChannel, sourceIdentity } = fields;
   const messageLength = RecordingDescriptorFlyweight.computeLength(
@@ -113,13 +116,13 @@ export function entryState(content: AtomicBuffer, offset: number): RecordingStat
   return content.getInt32(offset + RECORDING_DESCRIPTOR_HEADER_STATE_OFFSET) as RecordingState;
 }
 
-/** The offset of the entry that would follow these. */
+/** The offset just after the last of these entries, where a new entry would begin. */
 export function endOfEntries(entries: readonly CatalogEntry[]): number {
   const last = entries.at(-1);
   return last === undefined ? CATALOG_HEADER_LENGTH : last.offset + last.length;
 }
 
-/** Finds all entries. Where one is damaged, the search continues after it, so that the others are not lost. */
+/** Finds all entries. The search continues past a damaged entry, so that the later entries are not lost. */
 export function scanCatalog(content: AtomicBuffer): CatalogScan {
   const ownAlignment = content.getInt32(CATALOG_HEADER_ALIGNMENT_OFFSET);
   const alignment = ownAlignment === 0 ? OLD_ENTRY_LENGTH : ownAlignment;
@@ -137,7 +140,10 @@ export function scanCatalog(content: AtomicBuffer): CatalogScan {
   return { entries, problems: [...problemsOf(entries), ...findGaps(content, start, entries)] };
 }
 
-/** The content of a catalog up to version 2, in the layout of version 3. The version itself stays. */
+/**
+ * Converts the content of a catalog of version 2 or older to the layout of version 3. The version number in the header
+ * is not changed.
+ */
 export function convertOldCatalog(old: AtomicBuffer): AtomicBuffer {
   const { entries } = scanCatalog(old);
   const lengths = entries.map(({ offset }) => entryLength(readEntry(old, offset), ENTRY_ALIGNMENT));
@@ -163,7 +169,10 @@ function problemsOf(entries: readonly CatalogEntry[]): CatalogProblem[] {
   );
 }
 
-/** Bytes between two entries, and after the last one, are parts of entries that were damaged or never completed. */
+/**
+ * Reports the bytes between two entries, and any nonzero bytes after the last entry. They are the remains of entries
+ * that were damaged or never completed.
+ */
 function findGaps(content: AtomicBuffer, start: number, entries: readonly CatalogEntry[]): CatalogProblem[] {
   const gaps: CatalogProblem[] = [];
   let offset = start;
@@ -181,7 +190,8 @@ function findGaps(content: AtomicBuffer, start: number, entries: readonly Catalo
 }
 
 /**
- * Leaves out entries with a damaged id: ids must increase, and one that is too high must not push out all that follow.
+ * Leaves out the entries whose id is damaged, which shows because ids must increase. If an id is too high, only that
+ * entry is left out, and not all the entries after it.
  */
 function inOrderOfIds(entries: readonly CatalogEntry[]): CatalogEntry[] {
   let lastId = -1;

@@ -7,8 +7,9 @@ import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './re
 import type { RecoveryMark } from './recovery-mark.ts';
 
 /**
- * A change that gives up or takes over segment files must be on the disk at once. Otherwise a power failure could bring
- * back a description whose files are gone, and recovery would cut the recording there.
+ * Decides when a change of an entry must be synced. A change that removes segment files from a recording, or adds files
+ * to it, must be on the disk at once. Otherwise a power failure could bring back a description whose files are gone,
+ * and recovery would cut the recording there.
  */
 export function syncOf(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;
@@ -25,7 +26,10 @@ export function checkDescriptor(descriptor: RecordingDescriptor): void {
   }
 }
 
-/** The mark of a recording that is about to be described anew. @param oldStopPosition 0 for a new recording. */
+/**
+ * Computes the new recovery mark of a recording whose catalog entry is about to be rewritten.
+ * @param oldStopPosition the stop position before the change; 0 for a new recording.
+ */
 export function nextMark(
   mark: RecoveryMark | undefined,
   oldStopPosition: number,
@@ -38,11 +42,15 @@ export function nextMark(
   if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
-  // Active from now on. Data that a Java archive recorded before counts as durable, as it does there.
+  // The recording becomes active. Data that a Java archive has recorded earlier counts as durable, because the Java
+  // archive assumes the same.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
 }
 
-/** Damage is gone once the recording is truncated before it, or starts after it. */
+/**
+ * Returns the damage that is left after a recording's start or stop position has changed. Damage is gone once the
+ * recording is truncated before it, or starts after it.
+ */
 export function remainingDamage(
   damage: Damage | undefined,
   { startPosition = 0, stopPosition = NULL_POSITION }: Partial<RecordingDescriptor>,
@@ -56,7 +64,7 @@ export function remainingDamage(
   return damage.end === 'intact' ? undefined : { ...damage, position: startPosition };
 }
 
-/** One report for two findings: the first position, and the worse end. */
+/** Merges two damage reports into one. The result has the earlier position, and the worse value of `end`. */
 export function joinDamage(known: Damage | undefined, found: Damage): Damage {
   const first = known !== undefined && known.position <= found.position ? known : found;
   return {

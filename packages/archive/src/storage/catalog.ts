@@ -73,7 +73,7 @@ export type RecordingChanges = Partial<Omit<RecordingDescriptor, 'recordingId'>>
 
 export interface CatalogDependencies {
   readonly files: Files;
-  /** Protects each description, if given. */
+  /** If given, each description is stored with a checksum that this function computes. */
   readonly checksum?: Checksum | undefined;
   /** Changes when the machine restarts. If given, recovery after a crash is exact; see recovery.ts. */
   readonly bootId?: string | undefined;
@@ -85,7 +85,7 @@ export interface CatalogDependencies {
 export class Catalog {
   /** Damage that was found when the file was opened. The other recordings are not affected. */
   readonly problems: readonly CatalogProblem[];
-  /** The records of protected recordings. `restoreCatalog` loads them. */
+  /** The commit records of the protected recordings. `restoreCatalog` loads them. */
   readonly commitRecords: CommitRecords;
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
@@ -93,7 +93,7 @@ export class Catalog {
   /** The recordings in all states, by id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
-  /** Ends of recordings that the file did not take, by recording id. */
+  /** The stop positions and stop timestamps that could not be written to the file, by recording id. */
   readonly #unwrittenStops = new Map<number, RecordingChanges>();
 
   /**
@@ -113,7 +113,8 @@ export class Catalog {
       this.problems = problems;
       this.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
       if (problems.some(({ recordingId }) => recordingId === undefined)) {
-        this.#rewrite(entries); // Java Aeron reads no further than the first gap that damage has left
+        // Rewrite the file without gaps, because Java Aeron stops reading at the first gap that damage has left.
+        this.#rewrite(entries);
       }
       for (const entry of this.#entries) {
         this.#put(entry);
@@ -129,7 +130,7 @@ export class Catalog {
     return this.#entries;
   }
 
-  /** Ids below it are taken, also by recordings that are gone. */
+  /** The id that the next recording will get. All lower ids are used up, even if their recordings are gone. */
   get nextRecordingId(): number {
     return this.#file.header.nextRecordingId;
   }
@@ -149,13 +150,13 @@ export class Catalog {
     return this.#index.has(recordingId) ? this.describe(recordingId) : undefined;
   }
 
-  /** Like `find`, whatever the state. */
+  /** Like `find`, but it finds a recording in any state. */
   describe(recordingId: number): RecordingDescriptor | undefined {
     const entry = this.#entryOf(recordingId);
     return entry && this.#read(entry);
   }
 
-  /** The VALID recordings that match, by id. The catalog may change between two steps. */
+  /** Yields the VALID recordings that match, in the order of their ids. The catalog may change during the iteration. */
   *matching(filter: CatalogFilter = {}): Generator<RecordingDescriptor, void> {
     let recordingId = this.#index.first(filter);
     while (recordingId !== undefined) {
@@ -171,9 +172,9 @@ export class Catalog {
   }
 
   /**
-   * Adds a recording, which is active unless `info` says where it stopped.
+   * Adds a recording. It is active unless `recording` has a stop position.
    *
-   * @throws ArchiveError if the description is impossible.
+   * @throws ArchiveError if the description is invalid.
    */
   add(recording: NewRecording): RecordingDescriptor {
     const descriptor = { ...NOTHING_YET, ...recording, recordingId: this.nextRecordingId };
@@ -187,9 +188,10 @@ export class Catalog {
   }
 
   /**
-   * Changes what is known about a recording, whatever its state.
+   * Changes the description of a recording in any state.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING, or if the changed description is impossible.
+   * @throws ArchiveError UNKNOWN_RECORDING if there is no such recording, or GENERIC if the changed description is
+   * invalid.
    */
   update(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
     return this.#update(recordingId, changes, undefined);
@@ -224,7 +226,10 @@ export class Catalog {
     return descriptor;
   }
 
-  /** Protects a recording, or changes its commit record. An entry that is missing or damaged is written anew. */
+  /**
+   * Writes the entry and the commit record of a recording, which is protected from then on. An entry that is missing or
+   * damaged is written anew.
+   */
   putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
@@ -235,8 +240,8 @@ export class Catalog {
   /**
    * Ends an active recording.
    *
-   * @throws Error of the file system. The recording has stopped nevertheless. The file gets its end with the next
-   * update, or by the repair at the next start.
+   * @throws Error of the file system. The recording counts as stopped nevertheless. Its stop position then reaches the
+   * file with the next update, or through the repair at the next start.
    */
   stop(recordingId: number, stopPosition: number, stopTimestamp: number): void {
     try {
@@ -253,17 +258,20 @@ export class Catalog {
     return entry && readRecoveryMark(this.#file.content, entry);
   }
 
-  /** Everything before it is on the disk. For a recording of a Java archive, that is taken for granted. */
+  /**
+   * The position before which all data of a recording is on the disk. A stopped recording that a Java archive has
+   * written is assumed to be on the disk completely.
+   */
   durablePosition(recordingId: number): number {
     const { startPosition = 0, stopPosition = 0 } = this.describe(recordingId) ?? {};
     return Math.max(startPosition, this.recoveryMark(recordingId)?.durablePosition ?? stopPosition);
   }
 
   /**
-   * Notes that all data before `position` is on the disk. Recovery starts to look there. Clients may be told once the
-   * entry is durable too.
+   * Notes that all data before `position` is on the disk. Recovery begins its search at that position. Clients may be
+   * told the position once the catalog entry is on the disk too.
    *
-   * @param boot in which the rest was written.
+   * @param boot identifies the boot of the machine during which the data after `position` was written.
    */
   setDurablePosition(recordingId: number, position: number, boot: number = this.#boot): void {
     const entry = this.#entryOf(recordingId);
@@ -296,12 +304,12 @@ export class Catalog {
     return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isCommitRecordDurable;
   }
 
-  /** Returns when all entries are on the disk. They are written again, since an earlier sync may have failed. */
+  /** Blocks until all entries are on the disk. They are written again first, since an earlier sync may have failed. */
   makeDurable(): void {
     this.#file.change(0, endOfEntries(this.#entries), () => undefined, 'always');
   }
 
-  /** Writes the file again if it was damaged since it was opened. @returns whether it was. */
+  /** Writes the file again if it was damaged since it was opened. @returns whether the file was damaged. */
   restoreFile(): boolean {
     return this.#file.restore();
   }
@@ -315,8 +323,8 @@ export class Catalog {
   }
 
   /**
-   * Like `compact`, once at least half of many entries are DELETED. So a catalog does not grow for ever, and the work
-   * stays rare.
+   * Calls `compact` if the catalog has many entries, and at least half of them are DELETED. This keeps the catalog from
+   * growing for ever, while compaction stays rare.
    */
   compactIfWorthwhile(): void {
     const { length } = this.#entries;
@@ -363,7 +371,10 @@ export class Catalog {
     }
   }
 
-  /** The entry of a recording, after it was inserted or made long enough if necessary. */
+  /**
+   * Returns a recording's entry with enough room for `descriptor`. If the entry is missing or too short, the file is
+   * rewritten first.
+   */
   #roomFor(descriptor: RecordingDescriptor): CatalogEntry {
     const { recordingId } = descriptor;
     const entry = this.#entryOf(recordingId);

@@ -25,10 +25,16 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /** A disk writes this many bytes wholly or not at all. */
 export const SECTOR_LENGTH = 512;
-/** The records have blocks of their own, which no write of a confirmation touches. */
+/**
+ * The offset of the first commit record. The records begin in a new disk block, so that writing a confirmation never
+ * touches them.
+ */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
-/** Each commit checks a confirmation, and a new AtomicBuffer costs more than its checksum. */
+/**
+ * A reused buffer for the checksums of short lines. Each commit needs the checksum of a confirmation, and creating an
+ * AtomicBuffer would cost more than computing that checksum.
+ */
 const shortText = Buffer.alloc(128);
 const shortBuffer = new AtomicBuffer(shortText);
 const encoder = new TextEncoder();
@@ -43,16 +49,22 @@ export interface Confirmation {
 
 /** Confirmed data that is not intact any more. */
 export interface Damage {
-  /** The first frame that is known to be damaged. */
+  /** The position of the first frame that is known to be damaged. */
   readonly position: number;
-  /** `damaged`: the last frames are affected. `unknown`: more than the stop position may have been confirmed. */
+  /**
+   * The state of the recording's end. `intact`: the end is not affected. `damaged`: the last frames are affected.
+   * `unknown`: data beyond the stop position may have been confirmed.
+   */
   readonly end: 'intact' | 'damaged' | 'unknown';
   readonly reason: string;
 }
 
-/** A second copy of the catalog entry, with what the catalog has no room for. */
+/** A second copy of a recording's catalog entry, plus the fields for which the catalog has no room. */
 export interface CommitRecord {
-  /** Counts the changes of the entry. The generation that starts or extends a recording is the epoch of its frames. */
+  /**
+   * Counts the changes of the entry. When a change starts or extends the recording, its generation becomes the epoch of
+   * the new frames.
+   */
   readonly generation: number;
   readonly descriptor: RecordingDescriptor;
   readonly durablePosition: number;
@@ -60,7 +72,7 @@ export interface CommitRecord {
   readonly damage?: Damage | undefined;
 }
 
-/** Parts that are missing or damaged are undefined. */
+/** What was read from a commit file. Parts that are missing or damaged are undefined. */
 export interface CommitFileContent {
   readonly confirmation: Confirmation | undefined;
   /** Whether the confirmation has only zeros, as it may after a power cut during the creation of the file. */
@@ -116,7 +128,10 @@ export function listCommitFiles(files: Files, directory: string): number[] {
     .map((name) => Number.parseInt(name, 10));
 }
 
-/** The line begins with a line break too, which separates it from a torn one. */
+/**
+ * Encodes a commit record as one line. The line also begins with a line break, which separates it from a half-written
+ * line before it.
+ */
 export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   const json = JSON.stringify(RECORD.encode(record), (_key, each) =>
     typeof each === 'bigint' ? { bigint: String(each) } : each,
@@ -124,7 +139,10 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   return Buffer.from(lineOf(json));
 }
 
-/** Fills the first sector of `head`. The line is there twice, so that a flipped bit does not lose it. */
+/**
+ * Writes the format headers and the confirmation to the first sector of `head`. The confirmation is written twice, so
+ * that one flipped bit does not destroy it.
+ */
 export function putConfirmation(head: Uint8Array, confirmation: Confirmation): Uint8Array {
   const line = lineOf(JSON.stringify(CONFIRMATION.encode(confirmation)));
   head.set(FORMAT_HEADERS);
@@ -132,7 +150,10 @@ export function putConfirmation(head: Uint8Array, confirmation: Confirmation): U
   return head.fill(0, FORMAT_HEADERS.length + written, SECTOR_LENGTH);
 }
 
-/** A damaged format header loses nothing, because each line has a checksum. @throws AeronError FORMAT_TOO_NEW. */
+/**
+ * Reads the commit file of a recording. A damaged format header does no harm, because each line has its own checksum.
+ * @throws AeronError FORMAT_TOO_NEW.
+ */
 export function readCommitFile(files: Files, directory: string, recordingId: number): CommitFileContent {
   const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);

@@ -6,7 +6,10 @@ import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord, Damage } from './commit-file.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
-/** Protects what is recorded from this position on. Nothing may be written until `Catalog.pollDurable` agrees. */
+/**
+ * Begins a new epoch, so that the frames recorded from `position` on are protected. No frame may be written until
+ * `Catalog.pollDurable` has returned true.
+ */
 export function beginEpoch(
   catalog: Catalog,
   descriptor: RecordingDescriptor,
@@ -27,12 +30,16 @@ export function beginEpoch(
 export function markDamaged(catalog: Catalog, descriptor: RecordingDescriptor, found: Damage): void {
   const record = commitRecordOf(catalog, descriptor);
   const damaged = { ...record, damage: joinDamage(record.damage, found) };
-  catalog.commitRecords.load(damaged); // clients must learn of it even if the disk takes no writes
+  // Note the damage in memory first, because clients must learn of it even if writes to the disk fail.
+  catalog.commitRecords.load(damaged);
   catalog.putProtected(damaged, 'later');
   catalog.pollDurable(descriptor.recordingId);
 }
 
-/** Lets a recording accept the frames of another one, whose segments are about to be moved to it. */
+/**
+ * Adds the epochs of `source` to the commit record of `destination`. The segments of `source` are about to be moved
+ * there, and their frames must still pass verification.
+ */
 export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, destination: RecordingDescriptor): void {
   const [from, to] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];
   const generation = Math.max(from.generation, to.generation);

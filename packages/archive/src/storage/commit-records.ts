@@ -42,7 +42,10 @@ export class CommitRecords {
     this.#durable.add(record);
   }
 
-  /** Follows a change of the catalog, which has happened and does not depend on this copy. */
+  /**
+   * Updates a commit record after the catalog has changed. Write errors are not thrown, because the catalog's change
+   * has already happened and does not depend on this copy.
+   */
   put(record: CommitRecord, waitsForDisk: boolean): void {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
@@ -50,7 +53,9 @@ export class CommitRecords {
       if (state === RecordingState.DELETED && waitsForDisk) {
         this.remove(recordingId);
       } else if (state === RecordingState.DELETED) {
-        this.#records.delete(recordingId); // the file stays until the catalog is on the disk, or it would look lost
+        // The commit file stays until the catalog's change is on the disk. Otherwise, after a crash, the recording
+        // would seem to have lost its commit file.
+        this.#records.delete(recordingId);
       } else if (waitsForDisk) {
         this.store(record);
       } else {
@@ -61,7 +66,7 @@ export class CommitRecords {
     }
   }
 
-  /** Returns when the record is on the disk. */
+  /** Appends the record to its commit file, and blocks until it is on the disk. */
   store(record: CommitRecord): void {
     this.#append(record);
     this.#written.delete(record);
@@ -91,7 +96,11 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /** Writes the record if its file lacks it. @returns whether that is damage, and not a write that had failed. */
+  /**
+   * Writes the current record to the commit file if the file lacks it.
+   * @returns true if the record had been written before, so the file was damaged. False if nothing was missing, or if
+   * the earlier write had failed.
+   */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
     const found = record && readCommitFile(this.#files, this.#directory, recordingId).record;
@@ -134,7 +143,10 @@ export class CommitRecords {
   }
 }
 
-/** A file has a confirmation from its beginning, so that a start notices when it is gone. */
+/**
+ * The content of a new commit file. It has a confirmation from the beginning, so that a starting archive can treat a
+ * missing confirmation as a loss.
+ */
 function newFile(line: Uint8Array): Uint8Array {
   const head = putConfirmation(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Walks the frames of a recording through its segment files, in order. Stops where data ends or is not what belongs
- * there. For recovery, verification and dumps; replays read blocks.
+ * Walks the frames of a recording through its segment files, in order. The walk stops at the end of the data, or at
+ * bytes that are not the expected frame. Recovery, verification and dumps use it. Replays read whole blocks instead.
  */
 import {
   alignFrame,
@@ -25,18 +25,18 @@ export type FrameInfo = Pick<
 >;
 
 /**
- * After `next` has returned true, the properties describe a frame. `buffer` holds all that was written of it; of
- * padding, only the header.
+ * A cursor over the frames of a recording. After `next` has returned true, the properties describe the current frame.
+ * `buffer` holds as much of the frame as was written. For a padding frame, it holds only the header.
  */
 export class FrameCursor {
   /** Stream position of the frame, or where the walk has ended. */
   position: number;
-  /** Bytes with the header, not aligned. */
+  /** The length of the frame in bytes, including its header, and not aligned. */
   frameLength = 0;
   isPadding = false;
   /**
-   * False if a part of the frame was never written: the write was interrupted, or did not reach the disk. Undefined if
-   * the file system does not tell. Then a part that has only zeros is a hint.
+   * Whether the whole frame was written. False if a write was interrupted, or did not reach the disk. Undefined if the
+   * file system does not report holes. In that case, a part with only zeros hints at a missing write.
    */
   isWritten: boolean | undefined;
   /** The reason why the walk ended, if it found data that is not a frame of this recording. */
@@ -44,20 +44,22 @@ export class FrameCursor {
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
   offset = 0;
-  /** Without it, the walk is slow, but gets as far as the frame that has a bad sector. */
+  /**
+   * Whether many frames are read at once. If false, the walk is slow, but it reaches every frame before a bad sector.
+   */
   readsAhead = true;
   readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
   readonly #reader: SegmentReader;
   #nextPosition: number;
-  /** The buffer holds this part of the stream. */
+  /** The stream position of the first byte in the buffer. The buffer holds `#bufferLength` bytes from there. */
   #bufferPosition = 0;
   #bufferLength = 0;
   #knowsHoles = false;
 
   /**
-   * @param position start of the first frame.
-   * @param buffer to read into; one of `createFrameBuffer`, to be used again after the walk.
+   * @param position the position at which the first frame starts.
+   * @param buffer the buffer to read into, from `createFrameBuffer`. The caller can reuse it after the walk.
    */
   constructor(store: SegmentStore, info: FrameInfo, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
     this.buffer = buffer;
@@ -108,7 +110,7 @@ export class FrameCursor {
         return false;
       }
       const hole = this.#reader.nextHole(this.position);
-      // Read no further: some file systems report a hole as data once it was read.
+      // Don't read into the hole, because some file systems report a hole as data once it has been read.
       const readLength = Math.min(
         this.readsAhead ? READ_LENGTH : length,
         (hole ?? Number.MAX_SAFE_INTEGER) - this.position,
@@ -123,7 +125,7 @@ export class FrameCursor {
   }
 }
 
-/** Room for many frames. */
+/** Creates a read buffer for a `FrameCursor`, with room for many frames. */
 export function createFrameBuffer(): AtomicBuffer {
   return AtomicBuffer.allocate(READ_LENGTH);
 }

@@ -10,17 +10,22 @@ import { SegmentStore } from './segment-store.ts';
 import type { StoredFrame } from './stored-recordings.ts';
 
 const BLOCK_LENGTH = 1024 * 1024;
-/** The archive extends the catalog to its own setting. */
+/**
+ * The initial length of the catalog in bytes. When the archive starts, it extends the file to its configured capacity.
+ */
 const CATALOG_CAPACITY = 4096;
 const FIRST_EPOCH = 1;
 
 interface ImportedRecording {
   readonly info: Required<NewRecording>;
-  /** All from the start position to the stop position. */
+  /** All frames from the start position to the stop position. */
   readonly frames: Iterable<StoredFrame>;
 }
 
-/** Ends when all is on the disk. @returns the id of each recording. In a new archive, that is its index. */
+/**
+ * Adds the recordings to an archive directory. The task ends when everything is on the disk.
+ * @returns the id of each recording. In a new archive, the id equals the index in `recordings`.
+ */
 export function* importRecordings(
   files: Files,
   directory: string,
@@ -37,8 +42,10 @@ export function* importRecordings(
       const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
       const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };
       catalog.putProtected(record, 'always');
-      catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record); // this one throws
-      // The entry comes first, because after a power cut only it tells whose the segment files are.
+      // Store the commit record again, because `store` throws if the write fails, and `putProtected` does not.
+      catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record);
+      // The catalog entry is written before the segments. After a power cut, only the entry tells which recording the
+      // segment files belong to.
       yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
     }
   } finally {

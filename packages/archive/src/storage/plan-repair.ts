@@ -4,8 +4,9 @@
  * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
  * `DAMAGE_ROWS` that applies adds to the damage that is noted. See ADR 212.
  *
- * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished
- * write leaves is a torn tail, because the confirmation may be older than the last commit.
+ * Everything before the durable position was synced, so each flaw there is damage. A flaw after that position counts as
+ * a harmless torn tail only if it looks like an unfinished write. Any other flaw is damage too, because the stored
+ * confirmation may be older than the last commit.
  */
 import { assert } from '@aeron/core/internal';
 import { joinDamage } from './catalog-rules.ts';
@@ -16,7 +17,10 @@ import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
-/** A longer unsynced tail is synced later in the background, unless a sync is known to have failed. Bytes. */
+/**
+ * The longest unsynced tail, in bytes, that recovery rewrites and syncs itself. A longer tail is synced later in the
+ * background, unless a sync is known to have failed.
+ */
 const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
 /** The generation of a new recording whose commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
@@ -36,7 +40,9 @@ const END_ROWS = {
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInfo) => number | undefined>;
 
-/** Of two rows that name the same position, the earlier one gives the reason. */
+/**
+ * Each row finds one kind of damage. If two rows find damage at the same position, the earlier row gives the reason.
+ */
 const DAMAGE_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined
@@ -78,13 +84,15 @@ export interface ProtectedPlan extends End {
 }
 
 /**
- * For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found.
+ * Plans the repair of a recording without protection. Such a recording has no place to note damage, so it is cut before
+ * the first flaw that was found.
  */
 export function planPlainRepair(info: PlainInfo): PlainPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
-  // After a kill, the search begins in the last segment file, so it also cuts at damage in data that was synced.
+  // Only check this if the machine may have gone down. After a mere kill, the search covers the whole last segment
+  // file, so it may also cut at damage in data that was synced.
   if (mark !== undefined && mayHaveMissingBlocks) {
     assertKeeps(info, end, mark.durablePosition);
   }
@@ -124,7 +132,10 @@ function decideEnd(info: RecordingInfo): End {
   assert(false, 'the last row always applies');
 }
 
-/** Old or damaged files can confirm more than a stopped recording has. Then all that it has must remain. */
+/**
+ * Asserts that a repair neither cuts off confirmed data nor makes a stopped recording longer. Old or damaged files can
+ * confirm a position beyond the end of a stopped recording. In that case the whole recording must remain.
+ */
 function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
   const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
@@ -137,7 +148,9 @@ function assertKeeps(info: CommonInfo, { row, stopPosition }: End, durablePositi
 
 function planSync({ descriptor, mark, boot }: PlainInfo, stopPosition: number) {
   if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
-    return { rewritePosition: undefined, isDurable: mark !== undefined }; // it was read back from the disk
+    // Nothing needs a rewrite. If the mark is from an earlier boot, the data was read back from the disk, so it is
+    // durable.
+    return { rewritePosition: undefined, isDurable: mark !== undefined };
   }
   const from = Math.max(descriptor.startPosition, mark.durablePosition);
   const isLeftAlone = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH);
@@ -146,7 +159,8 @@ function planSync({ descriptor, mark, boot }: PlainInfo, stopPosition: number) {
 
 function isCommitFileLost(info: ProtectedInfo): boolean {
   const { descriptor, generation, confirmation, commitFileGeneration, lastConfirmed, tail } = info;
-  // A crash can keep the commit file of a new recording from the disk. But then no frame was written.
+  // After a crash, a new recording may have no commit file on the disk yet. That is no loss, because then no frame was
+  // written either.
   const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
   return (
     confirmation === 'damaged' ||

@@ -19,7 +19,7 @@ type LaterFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopP
 
 /** Info about a recording that is to be added. */
 export interface NewRecording extends Omit<RecordingDescriptorFields, LaterFields> {
-  /** Left out: the recording is active. */
+  /** If this is left out, the recording is active. */
   readonly stopPosition?: number;
   /** Milliseconds since 1970. Left out if the recording is active. */
   readonly stopTimestamp?: number;

@@ -20,7 +20,7 @@ import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.t
 /** A write can be interrupted only between pages of this many bytes. */
 export const PAGE_LENGTH = 4096;
 
-/** This many epochs after the last known one are recognised. */
+/** The number of epochs after the last known epoch whose frames recovery still recognises. */
 export const LATER_EPOCHS = 4096;
 
 let frameBuffer: AtomicBuffer | undefined;
@@ -29,7 +29,9 @@ export interface CommonInfo {
   readonly descriptor: RecordingDescriptor;
   /** Whether unsynced writes may be lost, because the machine may have gone down. */
   readonly mayHaveMissingBlocks: boolean;
-  /** The end of the whole frames. For a recording that needed no search, it is the stop position. */
+  /**
+   * The position at which the last complete frame ends. If the recording needed no search, this is its stop position.
+   */
   readonly intactPosition: number;
 }
 
@@ -57,13 +59,16 @@ export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
 
 export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecord, 'spans' | 'damage'> {
   readonly isProtected: true;
-  /** The last term before the durable position. It is read only if the recording was active. */
+  /** The result of verifying the last term before the durable position. Undefined unless the recording was active. */
   readonly lastConfirmed: VerifiedRange | undefined;
-  /** The frames from the durable position on. */
+  /** The result of verifying the frames from the durable position on. */
   readonly tail: VerifiedRange;
   /** Whether an unfinished write explains the flaw at which the tail ends. */
   readonly isTailTorn: boolean;
-  /** Set if the end is followed by a frame that the catalog and the commit file should know. */
+  /**
+   * The position of a frame that follows the end of the recording, although neither the catalog nor the commit file
+   * knows it. Such a frame shows that these files are outdated.
+   */
   readonly laterFramePosition: number | undefined;
   /** The first confirmed segment file that is missing or cut. */
   readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
@@ -95,12 +100,13 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const wasActive = descriptor.stopPosition === NULL_POSITION;
   const lastConfirmed = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
   const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
-  // All writes of a stopped recording have ended, so only a machine that went down can have torn them.
+  // All writes of a stopped recording have finished, so its tail can be torn only if the machine went down.
   const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
-  // A frame after the end with a known epoch is normally left from a truncation. But if the overruled copy of the entry
-  // goes on past this end, that copy may be the newer one. Then a frame of any epoch may have been confirmed.
+  // A frame that lies after the end and has a known epoch is normally left over from a truncation, and is ignored. But
+  // if the overruled copy of the entry reaches past this end, that copy may be the newer one. Then a frame of any epoch
+  // may have been confirmed.
   const otherStop = restart.overruled?.stopPosition ?? endPosition;
   const minEpoch = otherStop === NULL_POSITION || otherStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
@@ -129,7 +135,10 @@ function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritt
   );
 }
 
-/** Whether the file has not got its length yet, or still has a frame that was cut off. */
+/**
+ * Whether the segment file at `position` is still shorter than its full length, or holds a frame there that is left
+ * over from a truncation.
+ */
 function isLeftOver(store: SegmentStore, record: CommitRecord, position: number): boolean {
   const base = segmentBasePosition(record.descriptor, position);
   const length = store.lengthOf(record.descriptor.recordingId, base) ?? 0;
@@ -147,7 +156,10 @@ function hasEpoch(
   return verifyFrames(store, descriptor, spans, position, position + 1).lastEpoch !== NO_EPOCH;
 }
 
-/** Files that are missing or cut are found without reading the others. */
+/**
+ * Finds the first confirmed segment file that is missing or too short. It checks the lengths of the files, so files of
+ * sufficient length are not read.
+ */
 function findShortSegment(
   store: SegmentStore,
   { descriptor, spans, durablePosition }: CommitRecord,
@@ -172,13 +184,15 @@ export interface IntactEnd {
 }
 
 /**
- * Walks the frames of a recording without protection up to the first one that is not whole. The file system usually
- * tells which blocks were never written. Where it does not, a page of zeros is doubtful, unless a checksum decides.
+ * Walks the frames of a recording without protection up to the first incomplete frame. The file system usually tells
+ * which blocks were never written. If it does not, a frame with a page of zeros counts as incomplete. If the frames
+ * have checksums, the checksum decides instead of the zeros.
  *
- * @param from the walk begins here, or at the start of the recording if that is later.
- * @param mayHaveMissingBlocks after a power failure any frame may lack a part, after a kill only the last one.
- * @param checksum that the frames were recorded with, if any.
- * @returns also the end of the last frame that was looked at.
+ * @param from the position at which the walk begins, unless the recording starts later.
+ * @param mayHaveMissingBlocks true after a power failure, when any frame may lack a part. After a kill, only the last
+ * frame may.
+ * @param checksum the checksum with which the frames were recorded, if any.
+ * @returns the end of the intact frames, and in `frameEnd` the end of the last frame that was examined.
  */
 export function findIntactEnd(
   store: SegmentStore,
@@ -202,7 +216,7 @@ export function findIntactEnd(
   return { position: doubtfulPosition ?? frame.position, damage, frameEnd: frame.endPosition };
 }
 
-/** The end of the whole frames in the last segment file of an active recording. */
+/** Finds where an active recording ends: after the last complete frame in its last segment file. */
 export function findStopPosition(store: SegmentStore, recording: RecordingDescriptor): number {
   return findIntactEnd(store, recording, store.list().get(recording.recordingId)?.at(-1) ?? 0).position;
 }

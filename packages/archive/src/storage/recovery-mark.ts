@@ -24,27 +24,33 @@ const MARK_LENGTH = 12;
 const IDS_LENGTH = 16;
 const GENERATION_OFFSET = 28;
 
-/** The boot of a mark whose data may lack blocks although the machine is still running. */
+/** A special value of `boot`: the data may lack blocks, even though the machine has not restarted. */
 export const UNKNOWN_BOOT = 1;
-/** The boot of a mark after a failed sync. */
+/** A special value of `boot`: a sync of the recording has failed. */
 export const FAILED_SYNC_BOOT = 2;
 
 export interface RecoveryMark {
-  /** Everything before it is on the disk for sure. */
+  /** All data before this position is certainly on the disk. */
   readonly durablePosition: number;
-  /** Identifies the boot of the machine in which the rest was written; see `bootTag`. 0 if unknown. */
+  /**
+   * Identifies the boot of the machine during which the data after `durablePosition` was written; see `bootTag`. 0 if
+   * unknown.
+   */
   readonly boot: number;
   /** See `CommitRecord`. 0 unless the recording is protected. */
   readonly generation: number;
 }
 
-/** A short name for a boot of the machine. 0 if unknown. */
+/** Hashes the id of a boot of the machine to a 32-bit number. Returns 0 if the id is unknown. */
 export function bootTag(bootId: string | undefined): number {
   const bytes = new AtomicBuffer(Buffer.from(bootId ?? ''));
   return bytes.capacity === 0 ? 0 : crc32c(bytes, 0, bytes.capacity);
 }
 
-/** @returns undefined if there is none: only Java Aeron has written the recording. A failed check gives boot 0. */
+/**
+ * Reads the recovery mark of an entry. If the check does not match, the returned mark has boot 0.
+ * @returns undefined if the entry has no mark, because only Java Aeron has written the recording.
+ */
 export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry): RecoveryMark | undefined {
   const boot = content.getInt32(offset + BOOT_OFFSET);
   if (boot === 0) {
@@ -58,7 +64,7 @@ export function readRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry
     : { durablePosition: content.getInt64Unaligned(offset + DURABLE_POSITION_OFFSET), boot, generation };
 }
 
-/** Writes the mark. The rest of the entry must be in place. */
+/** Writes the mark. The rest of the entry must be written first, because the mark's check covers it. */
 export function writeRecoveryMark(content: AtomicBuffer, { offset }: CatalogEntry, mark: RecoveryMark): void {
   content.putInt64Unaligned(offset + DURABLE_POSITION_OFFSET, mark.durablePosition);
   content.putInt32(offset + BOOT_OFFSET, mark.boot || UNKNOWN_BOOT);

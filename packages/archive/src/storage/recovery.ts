@@ -61,25 +61,25 @@ export interface RecoveryDependencies {
 }
 
 /**
- * Repairs what needs it. One recording that can't be repaired does not affect the others.
+ * Repairs the recordings that need it. A recording that can't be repaired does not affect the other recordings.
  *
  * @returns the recordings that changed.
- * @throws Error of the file system, for the directory or the catalog.
+ * @throws Error of the file system, if the directory or the catalog can't be accessed.
  */
 export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDependencies): readonly RecordingRepair[] {
   const { archiveDirectoryName } = dependencies.config;
   const names = dependencies.files.list(archiveDirectoryName);
   for (const name of names.filter((each) => each.endsWith(PREPARED_SEGMENT_SUFFIX))) {
-    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // never held any data
+    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // a prepared segment has never held any data
   }
   const segments = listSegments(names);
-  // A catalog that was not synced may have forgotten recordings whose files are there.
+  // A catalog that was not synced may have lost recordings whose segment files exist. Their ids must not be used again.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
   const recovery = new Recovery(catalog, dependencies);
   const repairs = [...catalog.matching()].flatMap(
     (descriptor) => recovery.repair(descriptor, segments.get(descriptor.recordingId) ?? []) ?? [],
   );
-  catalog.makeDurable(); // with the directory, in which files may have been deleted
+  catalog.makeDurable(); // This also syncs the directory, in which files may have been deleted.
   return repairs;
 }
 
@@ -100,8 +100,8 @@ class Recovery {
   }
 
   /**
-   * If the disk fails twice, the recording can't be used until the archive starts again. Clients that look for
-   * recordings would not see it until then, so a single transient error must not cause that.
+   * Repairs one recording, and tries again after an error. If both attempts fail, the recording is hidden from clients
+   * until the archive starts again. The second attempt keeps a single transient error from having that effect.
    */
   repair(
     descriptor: RecordingDescriptor,
@@ -119,7 +119,7 @@ class Recovery {
         return this.repair(descriptor, segments, attemptCount - 1);
       }
       if (isShortage(error)) {
-        throw error; // a member of a cluster would take a hidden log for a lost one
+        throw error; // Don't hide the recording, because a cluster member would conclude that its log is lost.
       }
       const { recordingId, stopPosition } = descriptor;
       const { message } = toError(error);
@@ -193,14 +193,19 @@ class Recovery {
       this.#catalog.putProtected(stopped, 'always');
       return;
     }
-    // Epochs may have been forgotten, and must not be used twice. The damage goes to disk before the stop hides it.
+    // If the end is unknown, epochs may have been forgotten. Skip ahead, so that no epoch is used twice. The damage is
+    // stored first, because the next start might not find it again once the recording is marked as stopped.
     const generation = record.generation + (damage.end === 'unknown' ? LATER_EPOCHS : 0);
     const damaged = { ...stopped, generation, damage: joinDamage(record.damage, damage) };
     this.#catalog.commitRecords.store({ ...damaged, generation: generation + 1 });
     this.#catalog.putProtected(damaged, 'always');
   }
 
-  /** @throws ArchiveError in strict mode, before anything of the recording is changed. */
+  /**
+   * Refuses, in strict mode, to repair a recording that is damaged or would be cut. Call it before the recording is
+   * changed.
+   * @throws ArchiveError if the repair is refused.
+   */
   #checkCut({ recordingId, stopPosition }: RecordingDescriptor, { position, damage }: IntactEnd): void {
     if (this.#dependencies.isStrict && (damage !== undefined || position < stopPosition)) {
       const details = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
@@ -210,10 +215,11 @@ class Recovery {
   }
 
   /**
-   * Removes what lies after the end, so that neither archive ever reads it as data. Whole segments after a recording
-   * that had stopped are renamed only: perhaps the catalog is an old copy, and they are wanted.
+   * Removes the data after the end of a recording, so that neither this archive nor Java's ever reads it as frames. If
+   * the recording had already stopped, whole segments after its end are only renamed. The catalog may be an old copy,
+   * and then those segments are still needed.
    *
-   * @returns whether there was anything.
+   * @returns whether there was any such data.
    */
   #removeRemains(descriptor: RecordingDescriptor, position: number, segments: readonly number[]): boolean {
     const { files } = this.#dependencies;
@@ -222,7 +228,7 @@ class Recovery {
     for (const base of segments.filter((each) => each >= lastBase)) {
       const path = this.#store.pathOf(descriptor.recordingId, base);
       if (files.kind(path) === 'none') {
-        continue; // an attempt that failed later has removed it
+        continue; // an earlier, failed attempt at this repair has already removed the file
       }
       if (base === lastBase) {
         hadRemains = this.#store.clearTail(descriptor, position) || hadRemains;

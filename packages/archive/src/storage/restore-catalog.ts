@@ -16,17 +16,27 @@ import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { isShortage, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** An extension sets all of them. One alone may be a flipped bit. */
+/**
+ * The fields that change when a recording is extended. If only one of them differs, the cause may be a flipped bit
+ * instead.
+ */
 const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
 /** A commit file as it was found, before it was restored. */
 export interface FoundCommitFile extends CommitFileContent {
-  /** The copy of the entry that did not count, if it is intact and describes another extension. */
+  /**
+   * The copy of the entry that lost against the other copy. It is set only if that copy is intact, and describes a
+   * different extension of the recording.
+   */
   readonly overruled?: RecordingDescriptor | undefined;
 }
 
-/** Loads `catalog.commitRecords`. Call it before any change. @returns the commit files by recording id. */
+/**
+ * Restores the catalog and the commit files from each other, and loads `catalog.commitRecords`. Call it before any
+ * change of the catalog.
+ * @returns the commit files as they were found, by recording id.
+ */
 export function restoreCatalog(
   catalog: Catalog,
   store: SegmentStore,
@@ -59,7 +69,11 @@ function isSameExtension(entry: RecordingDescriptor, record: CommitRecord | unde
   );
 }
 
-/** Correlation ids begin anew with each media driver, and one request can extend a recording with several images. */
+/**
+ * Whether two descriptions come from the same start or extension of a recording. The correlation id alone is not
+ * enough: correlation ids begin anew with each media driver, and one request can extend a recording with several
+ * images.
+ */
 function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): boolean {
   return (
     entry.controlSessionId === other.controlSessionId &&
@@ -69,8 +83,9 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 }
 
 /**
- * Ids and generations begin anew in an empty directory. So a file from before the loss of a disk can have the higher
- * generation, although it is the older one.
+ * Returns the copy of the entry that loses, if the catalog and the commit file describe different extensions. The
+ * losing copy may still be the newer one: ids and generations begin anew in an empty directory, so a file from before
+ * the loss of a disk can have the higher generation.
  */
 function overruledCopy(
   catalog: Catalog,
@@ -85,7 +100,7 @@ function overruledCopy(
   return mark.generation > record.generation ? record.descriptor : entry;
 }
 
-/** The record, with the durable position that the recorder has noted since. */
+/** The commit record, with its durable position raised to the position that the recorder has confirmed since. */
 function confirmedRecord({ record, confirmation }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && confirmation !== undefined && confirmation.epoch === record.spans.at(-1)?.maxEpoch
@@ -93,7 +108,10 @@ function confirmedRecord({ record, confirmation }: CommitFileContent): CommitRec
     : record;
 }
 
-/** @returns a description of the action, for the operator. */
+/**
+ * Makes the catalog entry and the commit record of one recording agree.
+ * @returns a description of what was done, for the operator; undefined if there is nothing to report.
+ */
 function restoreEntry(
   catalog: Catalog,
   store: SegmentStore,
@@ -125,14 +143,18 @@ function restoreEntry(
   return 'restored a catalog entry that was old, damaged, or changed by another implementation';
 }
 
-/** It is not known where the missing epochs begin, so each frame may have any of them. */
+/**
+ * Rebuilds a commit record from the catalog entry. If epochs are missing, it is not known where they begin, so the
+ * record accepts any of them for each frame.
+ */
 function recordFromCatalog(
   descriptor: RecordingDescriptor,
   { generation, durablePosition }: RecoveryMark,
   old: CommitRecord | undefined,
 ): CommitRecord {
   const same = isSameExtension(descriptor, old) ? old : undefined;
-  // With its epochs unchanged, the confirmation still counts if this start is interrupted.
+  // Keep the epochs unchanged if possible. Then the stored confirmation still counts if this start of the archive is
+  // interrupted.
   const hasAllEpochs = same !== undefined && descriptor.startPosition >= same.descriptor.startPosition;
   const spans = hasAllEpochs
     ? same.spans
@@ -147,7 +169,10 @@ function recordFromCatalog(
   };
 }
 
-/** Neither copy can be trusted. The segment files stay, and the id is never used again. */
+/**
+ * Gives up a recording of which neither the catalog entry nor the commit record can be trusted. The segment files stay,
+ * and the id is never used again.
+ */
 function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescriptor | undefined): string | undefined {
   const wasProtected = entry === undefined || catalog.recoveryMark(recordingId)?.boot === 0;
   catalog.nextRecordingId = recordingId + 1;
@@ -160,18 +185,19 @@ function giveUp(catalog: Catalog, recordingId: number, entry: RecordingDescripto
 }
 
 /**
- * Each extension has a new epoch, and only the commit file lists them. Without that list, truncated frames in an old
- * copy of a segment would pass as valid. So a lost list is rebuilt from the frames. See ADR 103.
+ * Rebuilds a lost list of epochs from the frames. Each extension has a new epoch, and only the commit file lists the
+ * epochs. Without that list, truncated frames in an old copy of a segment would pass as valid. See ADR 103.
  *
  * A record that was restored from the catalog accepts many epochs at each position. The result accepts only the epoch
  * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the
  * last term is read.
  *
- * @param knownGeneration of the commit file as it was found; 0 if it was lost.
- * @returns the record as it is, if the files can't be read. The recovery, a replay or the scrub reports that.
+ * @param knownGeneration the generation in the commit file as it was found; 0 if the file was lost.
+ * @returns the record unchanged if the files can't be read. The recovery, a replay or the scrub then reports the error.
  */
 function learnEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
-  // The next start finds a current commit file and skips this step. So a read error is worth another attempt now.
+  // Retry after a read error, because this is the only chance: the next start will find a current commit file, and skip
+  // this step.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
@@ -209,7 +235,10 @@ function endOf({ descriptor: { stopPosition } }: CommitRecord): number {
   return stopPosition === NULL_POSITION ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
-/** The ranges of frames with one epoch, up to the first frame that is damaged or has no frame checksum. */
+/**
+ * Yields the runs of consecutive frames that share an epoch. It stops at the first frame that is damaged or has no
+ * frame checksum.
+ */
 function* runsOf(
   store: SegmentStore,
   { descriptor, spans }: CommitRecord,
@@ -228,10 +257,10 @@ function* runsOf(
 }
 
 /**
- * A catalog entry fails its check after damage, and after Java Aeron has changed it. A change counts only if the
- * segment files show it too.
+ * Handles a catalog entry that fails its check. The cause is either damage or a change by Java Aeron. To tell them
+ * apart, a change is accepted only if the segment files show it too.
  *
- * @returns the record with those changes of the entry that count.
+ * @returns the record, with the accepted changes of the entry.
  */
 function withForeignChanges(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   if (descriptorProblem(entry) !== undefined) {
@@ -290,7 +319,10 @@ function isExtended(
   return !hidesFrames && (startPosition === stopPosition || frameAt(store, entry, startPosition).problem === undefined);
 }
 
-/** Java Aeron may have truncated the recording first, so its frames may begin anywhere. */
+/**
+ * Updates the record of a recording that Java Aeron has extended. Java Aeron may have truncated the recording first, so
+ * the new frames may begin at any position.
+ */
 function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
   const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
@@ -303,7 +335,7 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   return {
     ...record,
     descriptor: { ...entry, stopPosition, stopTimestamp },
-    durablePosition: stopPosition, // as Java Aeron takes for granted
+    durablePosition: stopPosition, // Java Aeron assumes that all data up to the stop position is on the disk.
     spans: joinSpans(record.spans, verifiedEnd, []),
     damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
   };

@@ -11,16 +11,16 @@ import { segmentBasePosition } from './segment-files.ts';
 export interface RetentionLimits {
   /** Data that was last written more than this many ms ago is deleted. */
   readonly maxAgeMs?: number | undefined;
-  /** Recorded bytes of all recordings together. */
+  /** The most bytes that all recordings together may hold. */
   readonly maxBytes?: number | undefined;
-  /** Number of recordings. */
+  /** The largest number of recordings to keep. */
   readonly maxCount?: number | undefined;
 }
 
 /** A segment file of a recording. */
 export interface RetainedSegment {
   readonly basePosition: number;
-  /** By the same clock as the `nowMs` of `planRetention`. */
+  /** When the file was last written, on the same clock as the `nowMs` of `planRetention`. */
   readonly modifiedMs: number;
 }
 
@@ -31,8 +31,11 @@ export interface RetainedRecording {
 }
 
 /**
- * @param basePositions of the segment files, lowest first. Detached segments are not part of the recording, and stay.
- * @param modifiedMs when a segment was last written, by its base position.
+ * Describes a recording and its segments for `planRetention`.
+ *
+ * @param basePositions the base positions of the segment files, lowest first. Detached segments are not part of the
+ * recording, so they are left out.
+ * @param modifiedMs returns the time at which the segment with a given base position was last written.
  */
 export function retainedRecording(
   descriptor: RecordingDescriptor,
@@ -63,7 +66,7 @@ interface Part {
   readonly length: number;
 }
 
-/** @returns the recordings that lose something, by id. */
+/** Decides what to delete. @returns one cut for each recording that loses data, in the order of the ids. */
 export function planRetention(
   recordings: readonly RetainedRecording[],
   limits: RetentionLimits,
@@ -77,7 +80,8 @@ export function planRetention(
   const cuts = new Map<RetainedRecording, number>();
   for (const { recording, index, modifiedMs, length } of parts) {
     const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
-    const isNext = (cuts.get(recording) ?? 0) === index; // only from the start on
+    // A recording loses segments only from its start, without gaps.
+    const isNext = (cuts.get(recording) ?? 0) === index;
     const isNeeded = isActive(recording) && index === recording.segments.length - 1;
     if (isDue && isNext && !isNeeded && !dropped.has(recording)) {
       cuts.set(recording, index + 1);
@@ -90,7 +94,7 @@ export function planRetention(
   });
 }
 
-/** The oldest of the recordings that are too many; active ones stay. */
+/** The oldest stopped recordings, as many as exceed `maxCount`. Active recordings are never chosen. */
 function beyondCount(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);
   return recordings

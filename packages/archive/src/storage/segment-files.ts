@@ -40,7 +40,7 @@ export const SEGMENT_SUFFIX = '.rec';
 /** Ends the name of a segment file that is about to be deleted. */
 export const DELETED_SEGMENT_SUFFIX = '.rec.del';
 
-/** Ends the name of a file that will be a segment once the one before it is full. */
+/** The suffix of a file that is prepared in advance. It becomes the next segment once the current segment is full. */
 export const PREPARED_SEGMENT_SUFFIX = '.rec.next';
 
 const SEGMENT_NAME = /^(\d{1,16})-(\d{1,16})\.rec$/;
@@ -56,7 +56,7 @@ export function parseSegmentFileName(name: string): SegmentName | undefined {
   return match === null ? undefined : { recordingId: Number(match[1]), basePosition: Number(match[2]) };
 }
 
-/** Stream position at which the segment begins that holds `position`. */
+/** The stream position at the start of the segment that holds `position`. */
 export function segmentBasePosition(geometry: SegmentGeometry, position: number): number {
   const { startPosition, termBufferLength, segmentFileLength } = geometry;
   const termBase = startPosition - (startPosition % termBufferLength);

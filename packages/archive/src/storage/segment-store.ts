@@ -23,7 +23,7 @@ export class SegmentStore {
     return this.files.kind(this.pathOf(recordingId, basePosition)) === 'file';
   }
 
-  /** Bytes; undefined if there is no such file. */
+  /** The length of a segment file in bytes; undefined if there is no such file. */
   lengthOf(recordingId: number, basePosition: number): number | undefined {
     return this.has(recordingId, basePosition) ? this.files.length(this.pathOf(recordingId, basePosition)) : undefined;
   }
@@ -36,7 +36,7 @@ export class SegmentStore {
     return this.files.open(this.pathOf(recordingId, basePosition), mode);
   }
 
-  /** Base positions by recording id, lowest first. */
+  /** Lists the base positions of each recording's segment files, lowest first, by recording id. */
   list(): ReadonlyMap<number, readonly number[]> {
     return listSegments(this.files.list(this.directory));
   }
@@ -50,7 +50,10 @@ export class SegmentStore {
     return exists;
   }
 
-  /** Clears the segment that holds `position` from there on, durably. @returns whether there was anything. */
+  /**
+   * Zeroes a segment from `position` to the end of its file, and syncs the change.
+   * @returns whether any data was there.
+   */
   clearTail(recording: RecordingGeometry, position: number): boolean {
     const { recordingId, segmentFileLength } = recording;
     const base = segmentBasePosition(recording, position);
@@ -78,8 +81,8 @@ export class SegmentStore {
   }
 
   /**
-   * Writes a range again, and returns when it is on the disk. A sync alone would not do after one that has failed:
-   * Linux then keeps the pages readable but calls them clean.
+   * Writes a range of a recording again, and blocks until it is on the disk. After a failed sync, another sync alone
+   * would not be enough: Linux keeps the pages readable, but marks them as clean and does not write them again.
    */
   rewrite(recording: RecordingGeometry, from: number, to: number): void {
     if (from >= to) {
@@ -96,7 +99,7 @@ export class SegmentStore {
   }
 }
 
-/** Copies bytes to the same offsets of a file. Holes stay holes. */
+/** Copies a range of bytes to the same offsets in `target`. Holes in `source` are skipped. */
 export function copyRange(source: OpenFile, target: OpenFile, from: number, to: number): void {
   for (const { offset, bytes } of readChunks(source, from, to, COPY_LENGTH)) {
     target.write(offset, bytes, 0, bytes.length);
@@ -174,8 +177,8 @@ export class SegmentReader {
   }
 
   /**
-   * Stream position of the next part of the open segment that was never written, at or after `position`; of the end of
-   * the segment if there is none. Undefined if the file system does not tell.
+   * The stream position of the next hole (a part that was never written) in the open segment, at or after `position`.
+   * Returns the end of the segment if there is no hole, and undefined if the file system does not report holes.
    */
   nextHole(position: number): number | undefined {
     const offset = this.#file?.nextHole(position - this.#basePosition);

@@ -18,29 +18,35 @@ import { FrameCursor } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { SegmentStore } from './segment-store.ts';
 
-/** The search for a wrong bit takes the square of the length. */
+/**
+ * The longest frame, in bytes, in which a flipped bit is searched. The time of the search grows with the square of the
+ * length.
+ */
 const MAX_CORRECTED_LENGTH = 16 * 1024;
 
-/** Its bytes are valid until the next message is read. */
+/** A message that was read from a recording. Its bytes are valid until the next message is read. */
 export interface StoredMessage {
   readonly buffer: AtomicBuffer;
   readonly offset: number;
   readonly length: number;
-  /** The position at its end. */
+  /** The stream position at the end of the message. */
   readonly position: number;
 }
 
-/** Its bytes are valid until the next frame is read. Of padding, the buffer has only the header. */
+/**
+ * A frame that was read from a recording. Its bytes are valid until the next frame is read. For a padding frame, the
+ * buffer holds only the header.
+ */
 export type StoredFrame = Readonly<
   Pick<FrameCursor, 'buffer' | 'offset' | 'frameLength' | 'isPadding' | 'position' | 'endPosition'>
 >;
 
 export interface StoredRecording {
   readonly startPosition: number;
-  /** -1 while it is being recorded, and after a crash. */
+  /** -1 while the recording is active, and after a crash. */
   readonly stopPosition: number;
   /**
-   * The whole messages between two positions. With `to` at infinity, they end where the data does.
+   * Yields the complete messages between two positions. If `to` is infinite, it reads to the end of the data.
    *
    * @throws AeronError FILE_ACCESS if a frame is missing or damaged.
    */
@@ -50,7 +56,10 @@ export interface StoredRecording {
 export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
   readonly startPosition: number;
   readonly stopPosition: number;
-  /** As `messages`. With `onCorrected`, it also yields a frame whose checksum shows which one bit is wrong. */
+  /**
+   * Like `messages`, but yields frames. If `onCorrected` is given, a frame with a single wrong bit is corrected with
+   * the help of its checksum, and yielded too.
+   */
   frames(from: number, to: number, onCorrected?: (position: number) => void): Generator<StoredFrame>;
 }
 
@@ -107,7 +116,10 @@ function* framesOf(
   }
 }
 
-/** As `next`. A bad sector must not cost the intact frames that are read together with it. */
+/**
+ * Calls `frame.next()`. After a bad sector it tries again without reading ahead, so that the intact frames before that
+ * sector are not lost.
+ */
 function advance(frame: FrameCursor): boolean {
   try {
     return frame.next();
@@ -118,7 +130,10 @@ function advance(frame: FrameCursor): boolean {
   }
 }
 
-/** Tries each bit. Other damage passes for a single bit in at most 1 of 100,000 frames of the usual MTU. */
+/**
+ * Tries to repair a frame by flipping each bit in turn until the checksum matches. Other damage is mistaken for a
+ * single wrong bit in at most 1 of 100,000 frames of the usual MTU.
+ */
 function correctOneBit(
   verifier: FrameVerifier,
   { buffer, offset, frameLength, isPadding, position }: StoredFrame,
@@ -126,11 +141,12 @@ function correctOneBit(
 ): boolean {
   const length = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
   const { minEpoch, maxEpoch } = spanAt(verifier.spans, position);
-  // Where the epoch is unknown, many checksums count as right.
+  // If the epoch is not known exactly, several checksums count as right, so a correction could not be trusted.
   if (minEpoch !== maxEpoch || length > MAX_CORRECTED_LENGTH) {
     return false;
   }
-  // A wrong bit of the checksum looks like one of the fields before it. So it goes first, and the place must fit.
+  // A wrong bit in the checksum can look like a wrong bit in the header fields before it. So the search starts at the
+  // checksum, and a candidate must also have the right term offset.
   for (let bit = 0; bit < 8 * length; bit++) {
     const at = offset + ((DATA_HEADER_SESSION_ID_OFFSET + (bit >> 3)) % length);
     const found = buffer.getUint8(at);

@@ -28,10 +28,13 @@ type Searched = Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'seg
 
 const ENTRY_LENGTH = 16;
 const POSITION_OFFSET = 8;
-/** Modification times of files may be a little too early. */
+/** A safety margin, because the modification time of a file may be a little earlier than its last write. */
 const FILE_TIME_ERROR_MS = 1000;
 
-/** The entries that one answer to another archive has. They fit a message at the shortest term length. */
+/**
+ * The most bytes of entries in one answer to another archive. They fit into one message even at the shortest term
+ * length.
+ */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
 const FORMAT_HEADER = formatHeadersOf(FORMATS.timeIndex);
@@ -57,9 +60,9 @@ export class TimeIndexWriter {
   }
 
   /**
-   * Adds an entry if the recording has grown since the last one.
+   * Adds an entry if the recording has grown since the last entry.
    *
-   * @returns whether it has.
+   * @returns whether an entry was added.
    * @throws Error of the file system.
    */
   note(position: number, epochMs: number): boolean {
@@ -81,16 +84,18 @@ export class TimeIndexWriter {
 }
 
 /**
- * @param endPosition the recorded position before the call.
- * @returns a position before which everything was recorded by then. It is the best that is known, and never before the
- * start.
+ * Finds the position that a recording had reached at the time `epochMs`.
+ *
+ * @param endPosition the recorded position, read before this call.
+ * @returns the highest known position before which everything was recorded by that time. It is never before the start
+ * of the recording.
  */
 export function positionAtTime(store: SegmentStore, recording: Searched, endPosition: number, epochMs: number): number {
   const position = Math.max(positionInIndex(store, recording, epochMs), positionBySegments(store, recording, epochMs));
   return Math.min(Math.max(position, recording.startPosition), endPosition);
 }
 
-/** The next entries behind a position, as they are in the file. */
+/** Reads the next index entries whose positions are greater than `position`, as the bytes that the file holds. */
 export function readTimes({ files, directory }: SegmentStore, recordingId: number, position: number): Uint8Array {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   if (files.kind(path) !== 'file') {
@@ -117,10 +122,10 @@ export function lastTimedPosition(
 }
 
 /**
- * Adds entries of another archive's index. They came over the network, so only those count that lie in order between
- * the two positions.
+ * Appends entries from the index of another archive. They came over the network, so an entry is accepted only if it is
+ * in order, and lies between `position` and `endPosition`.
  *
- * @param position that of the last entry in the file.
+ * @param position the position of the last entry in the file.
  * @returns the position of the last entry afterwards.
  */
 export function appendTimes(
@@ -150,20 +155,23 @@ export function appendTimes(
   return last;
 }
 
-/** As `positionAtTime`, from the index alone. @returns 0 if it has no entry before that time. */
+/** Like `positionAtTime`, but uses only the index. @returns 0 if the index has no entry before that time. */
 export function positionInIndex(
   { files, directory }: SegmentStore,
   { recordingId }: Searched,
   epochMs: number,
 ): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  // An entry of the same millisecond may cover a message that came after the time in question.
+  // Entries of the same millisecond are excluded, because they may cover a message that came after the given time.
   return files.kind(path) === 'file'
     ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (entryMs) => entryMs < epochMs).position)
     : 0;
 }
 
-/** A segment was complete when it was last written. */
+/**
+ * Estimates the position from the modification times of the segment files. A segment that was last written before the
+ * given time holds no later data.
+ */
 function positionBySegments(store: SegmentStore, recording: Searched, epochMs: number): number {
   const { recordingId, segmentFileLength } = recording;
   const basePositions = store.list().get(recordingId) ?? [];
@@ -175,7 +183,8 @@ function positionBySegments(store: SegmentStore, recording: Searched, epochMs: n
 /**
  * Searches for the last entry for which a condition holds. A file without an intact format header counts as empty.
  *
- * @returns its position, or 0, and the place of the next entry in the file, which is 0 without a format header.
+ * @returns `position`, the position in that entry, or 0 if there is no such entry; and `end`, the file offset of the
+ * next entry, or 0 if the file has no format header.
  */
 function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
   const length = file.length();

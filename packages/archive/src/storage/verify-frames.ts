@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it goes by the bytes alone. */
+/**
+ * Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it looks only at the bytes, and does not
+ * ask the file system for holes.
+ */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
@@ -21,7 +24,7 @@ export interface VerifiedRange {
   readonly position: number;
   /** The fault at that position; undefined if the whole range is intact. */
   readonly problem: string | undefined;
-  /** Whether the problem is one that an unfinished write leaves: sectors that are still zero. */
+  /** Whether the problem looks like an unfinished write, which leaves sectors that are still zero. */
   readonly isUnwritten: boolean;
   /** The epoch of the last frame that has a frame checksum. */
   readonly lastEpoch: number;
@@ -29,7 +32,7 @@ export interface VerifiedRange {
 
 type Flaw = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
 
-/** Verifies the frames that begin from `from` on and before `to`. @throws Error of the file system. */
+/** Verifies the frames that begin at or after `from`, and before `to`. @throws Error of the file system. */
 export function verifyFrames(
   store: SegmentStore,
   recording: FrameInfo,

@@ -81,7 +81,7 @@ export class ArchiveStage {
     return this.#archive;
   }
 
-  /** @param options add to those of the first archive. */
+  /** @param options these are merged into the options with which the archive was started before. */
   async startArchive(options: ArchiveOptions = {}): Promise<void> {
     this.#platform = this.platform();
     this.host.disk.faults.clear();
@@ -109,7 +109,7 @@ export class ArchiveStage {
       archiveDirectoryName: ARCHIVE_DIRECTORY,
       threadingMode: 'INVOKER',
       segmentFileLength: '256k',
-      replayLingerTimeoutNs: '10ms', // or each test that reads a replay to its end takes seconds
+      replayLingerTimeoutNs: '10ms', // With the default, each test that reads a replay to its end would take seconds.
       platform: woken,
       environment: {},
       errorHandler: (error) => this.errors.push(error),
@@ -136,7 +136,7 @@ export class ArchiveStage {
     this.#archive = undefined;
   }
 
-  /** Power failure: driver, archive and all clients are gone, and perhaps what was not synced. */
+  /** Simulates a power failure. The driver, the archive and all clients are gone, and unsynced data may be lost. */
   losePower(fate?: UnsyncedFate): void {
     this.#invoked.clear();
     this.#driver = undefined;
@@ -144,7 +144,10 @@ export class ArchiveStage {
     this.world.losePower(HOST, fate);
   }
 
-  /** Drops the archive's file changes from the n-th call on, as if it had been killed, until it starts again. */
+  /**
+   * Lets `callCount` more file operations of the archive succeed. All later changes to its files fail, as if it had
+   * been killed, until it starts again.
+   */
   failFilesAfter(callCount: number): void {
     const { faults } = this.host.disk;
     faults.failNext({ pathIncludes: ARCHIVE_DIRECTORY, after: callCount, count: Number.MAX_SAFE_INTEGER }, 'EIO');
@@ -215,10 +218,10 @@ export class ArchiveStage {
   }
 
   /**
-   * Only for a time that is the subject of the test, such as a timeout or the length of a fault. To wait for an
-   * outcome, use `until`.
+   * Lets a fixed time pass. Use it only if that time is the subject of the test, such as a timeout or the length of a
+   * fault. To wait for an outcome, use `until`.
    *
-   * @param stepMs long steps let much time pass quickly.
+   * @param stepMs the length of each step. Long steps let much time pass quickly.
    */
   async advance(durationMs: number, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
@@ -226,7 +229,7 @@ export class ArchiveStage {
     }
   }
 
-  /** Everybody works once, time passes, and promises settle. */
+  /** Invokes each agent once, advances the simulated time, and lets promises settle. */
   async tick(durationMs = 1): Promise<void> {
     for (const each of this.#invoked) {
       each.invoke();

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: a catalog as releases before 1.32 of Java Aeron wrote it, made from one of today. */
+/** For tests: converts a current catalog to the format that Java Aeron wrote before release 1.32. */
 
 const HEADER_LENGTH = 32;
 const OLD_ENTRY_LENGTH = 1024;
 const VERSION_2 = 2 << 16;
 
-/** Each entry starts at a multiple of 1024 bytes, and the header has nothing but the version and that length. */
+/**
+ * Converts a catalog to the old format. There, each entry starts at a multiple of 1024 bytes, and the header holds only
+ * the version and that entry length.
+ */
 export function oldCatalog(content: Uint8Array): Uint8Array {
   const today = new DataView(content.buffer, content.byteOffset, content.byteLength);
   const entries: Uint8Array[] = [];

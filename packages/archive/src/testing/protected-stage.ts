@@ -56,7 +56,7 @@ export class ProtectedStage {
     }
   }
 
-  /** Begins a recording, or resumes this one. */
+  /** Begins a new recording, or extends the recording `extendedId` if that is given. */
   async record(extendedId?: number): Promise<{ readonly publication: Publication; readonly recordingId: number }> {
     const { client } = this;
     const adding =
@@ -67,7 +67,7 @@ export class ProtectedStage {
     return { publication, recordingId: recording.recordingId };
   }
 
-  /** Adds what a replay delivers to `texts`, also if it fails later. */
+  /** Replays a recording, and adds its messages to `texts`. If the replay fails, `texts` keeps the messages so far. */
   read(recordingId: number, texts: string[] = []): Promise<string[]> {
     const read = async (): Promise<string[]> => {
       for await (const message of this.client.replay(recordingId)) {

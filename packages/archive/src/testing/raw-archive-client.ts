@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: a client that sends single messages to an archive, and keeps every message that it gets. It can do all
- * that is wrong.
+ * For tests: a client that sends single messages to an archive, and keeps every message that it gets. It lets a test
+ * break the protocol in any way.
  */
 import {
   type Aeron,
@@ -109,7 +109,8 @@ export class RawArchiveClient {
     },
   ): Promise<RawArchiveClient> {
     const requests = await stage.settle(aeron.addExclusivePublication(requestChannel, controlStreamId));
-    const responseStreamId = aeron.nextCorrelationId(); // of its own, as clients of the archive have it
+    // Each client has its own response stream, as real archive clients do.
+    const responseStreamId = aeron.nextCorrelationId();
     const responses = await stage.settle(aeron.addSubscription(responseChannel, responseStreamId));
     await stage.until(() => requests.isConnected);
     return new RawArchiveClient(stage, aeron, { requests, responses });
@@ -142,7 +143,7 @@ export class RawArchiveClient {
     return correlationId;
   }
 
-  /** Sends a request. What is left out of its fields is 0 or empty. @returns its correlation id. */
+  /** Sends a request. Fields that are left out are 0 or empty. @returns the request's correlation id. */
   send<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>>): number {
     const correlationId = this.aeron.nextCorrelationId();
     this.#offer(this.#encode(name, { correlationId, ...fields }));
@@ -188,7 +189,7 @@ export class RawArchiveClient {
     return this.messageFor('Challenge', correlationId);
   }
 
-  /** Waits for a message with this correlation id. It counts as read then. */
+  /** Waits for a message with this name and correlation id, and removes it from `received`. */
   async messageFor<Name extends MessageName>(name: Name, correlationId: number | bigint): Promise<FieldsOf<Name>> {
     const find = (): number =>
       this.received.findIndex(

@@ -33,7 +33,7 @@ export interface TestReplay {
   readonly replaySessionId: bigint;
   readonly position: number;
   readonly limit: number;
-  /** `limit` when left out. */
+  /** The position up to which the replay may read. Defaults to `limit`. */
   readonly readLimit?: number | CounterReference;
 }
 
@@ -107,7 +107,7 @@ export class StorageStage {
     return this.counters.getCounterValue(counterId);
   }
 
-  /** Starts to record where the publisher of the stream is. @returns the counter `rec-pos`. */
+  /** Starts to record the stream from the publisher's current position. @returns the counter `rec-pos`. */
   record(stream: TestStream, recording: TestRecording, durablePosition = stream.position): CounterReference {
     const recordingPosition = this.newCounter(stream.position);
     this.tellRecorder({
@@ -168,11 +168,11 @@ export class StorageStage {
   /** Runs both agents until neither has work. */
   settle(): void {
     while (this.doWork() > 0) {
-      // again
+      // Each check of the condition runs one duty cycle.
     }
   }
 
-  /** One duty cycle of both. */
+  /** Runs one duty cycle of the recorder and of the replayer, and collects their replies. */
   doWork(): number {
     const workCount = this.#recorder.doWork() + this.#replayer.doWork();
     this.#fromRecorder.drain((reply) => this.recorderReplies.push(reply), Number.MAX_SAFE_INTEGER);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: the log of an exclusive publication in a file, with a publisher at one end, a subscriber at the other, and
- * what a driver does for both: it grants window and cleans what was read. Messages are numbered and check themselves.
+ * For tests: the log of an exclusive publication in a file, with one publisher and one subscriber. It also does the
+ * driver's work: it raises the publisher limit, and cleans the data that was read. The content of each message follows
+ * from its number, so it can be checked.
  */
 
 import {
@@ -85,7 +86,7 @@ export class TestStream {
   readonly sessionId: number;
   readonly streamId: number;
   readonly initialTermId: number;
-  /** Consumption of the only subscriber. */
+  /** The counter that holds the position of the only subscriber. */
   readonly subscriberPosition: CounterReference;
   readonly publicationLimitId: number;
   readonly #buffers: LogBuffers;
@@ -139,12 +140,12 @@ export class TestStream {
     putIsConnected(this.#buffers.metadata, isConnected);
   }
 
-  /** Publishes a message of `length` bytes. @returns its frames; none if there is no window. */
+  /** Publishes a message of `length` bytes. @returns its frames; none if the publisher limit is reached. */
   offer(length: number): readonly SentFrame[] {
     return this.offerBytes(new Uint8Array(length).map((_, index) => (this.#messageCount + index) % 251));
   }
 
-  /** Like `offer`, for a certain message. */
+  /** Like `offer`, but publishes the given bytes. */
   offerBytes(message: Uint8Array): readonly SentFrame[] {
     return this.#append(() => appendMessageExclusive(this.#log, message, 0, message.length, undefined));
   }
@@ -154,7 +155,7 @@ export class TestStream {
     return this.#append(() => appendPaddingExclusive(this.#log, length - DATA_HEADER_BLOCK_LENGTH));
   }
 
-  /** Publishes messages of all kinds of lengths until at least `length` bytes are sent or there is no window. */
+  /** Publishes messages of varied lengths until at least `length` bytes are sent, or the publisher limit is reached. */
   offerMany(length: number, random: SeededRandom): readonly SentFrame[] {
     const frames: SentFrame[] = [];
     const end = this.position + length;
@@ -168,7 +169,7 @@ export class TestStream {
     return frames;
   }
 
-  /** The publisher closes: the stream ends where it is. */
+  /** Marks the end of the stream at the current position, as if the publisher had closed. */
   endStream(): void {
     putEndOfStreamPosition(this.#buffers.metadata, this.position);
   }
@@ -185,7 +186,7 @@ export class TestStream {
     return frames;
   }
 
-  /** Cleans what was read and grants window after it. */
+  /** Cleans the data that the subscriber has read, and moves the publisher limit to half a term beyond that data. */
   doDriverWork(): void {
     const consumed = this.#counters.getCounterValue(this.subscriberPosition.counterId);
     while (this.#cleaner.position < consumed) {

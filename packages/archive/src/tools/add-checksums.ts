@@ -11,9 +11,9 @@ import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {
   readonly checksum: ChecksumName;
-  /** Left out: all recordings. */
+  /** The recording to process. If this is left out, all recordings are processed. */
   readonly recordingId?: number | undefined;
-  /** All segments, not only the last one of each recording. */
+  /** Whether to process all segments of each recording, and not only its last segment. */
   readonly isComplete?: boolean;
 }
 

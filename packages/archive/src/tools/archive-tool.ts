@@ -150,7 +150,10 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
 };
 
-/** Names of classes of Java Aeron mean the same. @throws AeronError INVALID_ARGUMENT */
+/**
+ * Parses the name of a checksum. The names of Java Aeron's checksum classes are accepted too.
+ * @throws AeronError INVALID_ARGUMENT
+ */
 export function parseChecksumName(name: string): ChecksumName {
   const known = Object.hasOwn(CHECKSUM_NAMES, name) ? CHECKSUM_NAMES[name] : undefined;
   if (known === undefined) {

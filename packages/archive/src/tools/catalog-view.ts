@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The catalog as tools read it: without changing anything, also under a running archive. */
+/** A read-only view of the catalog for tools. It can also be used while an archive is running. */
 import { CATALOG_HEADER_VERSION_OFFSET, RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET } from '@aeron/codecs/archive';
 import { AeronError, AtomicBuffer, refuseNewerFiles } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
@@ -16,7 +16,7 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { type ArchiveToolCall, segmentsOf, unknownRecording } from './tool-call.ts';
 
-/** The catalog's details about an entry, apart from the recording. */
+/** The header fields of a catalog entry, which are not part of the recording's description. */
 export interface EntryInfo {
   /** Bytes of the description with its padding. */
   readonly length: number;

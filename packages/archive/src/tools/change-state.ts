@@ -6,7 +6,10 @@ import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
 import { type ArchiveToolCall, unknownRecording, whileStopped } from './tool-call.ts';
 
-/** A no-op if the recording is in that state. @throws ArchiveError if there is no such recording, or it was deleted. */
+/**
+ * Sets the state of a recording. It does nothing if the recording already has that state.
+ * @throws ArchiveError if there is no such recording, or it was deleted.
+ */
 export function changeState(call: ArchiveToolCall, recordingId: number, target: 'VALID' | 'INVALID'): Promise<void> {
   return whileStopped(call, () =>
     changeCatalog(call, (catalog) => {

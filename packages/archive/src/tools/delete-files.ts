@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `compact` and `delete-orphaned-segments`: delete what no recording needs. Both ask first. */
+/**
+ * The commands `compact` and `delete-orphaned-segments`, which delete files that no recording needs. Both ask the user
+ * first.
+ */
 import { RecordingState } from '@aeron/codecs/archive';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';

@@ -122,7 +122,10 @@ export interface SbeTextRow {
   readonly blockLength: number;
 }
 
-/** @param fields in the order of the schema. */
+/**
+ * Formats a message as the Java tools print it.
+ * @param fields the fields of the message, in the order of the schema.
+ */
 export function sbeText(row: SbeTextRow, fields: object): string {
   const { name, templateId, schemaId, schemaVersion, blockLength } = row;
   const ids = `sbeTemplateId=${templateId}|sbeSchemaId=${schemaId}|sbeSchemaVersion=${schemaVersion}`;

@@ -19,8 +19,11 @@ import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 const NO_LIMIT_TEXT = '9223372036854775807';
 
 /**
- * @param limit frames of each recording to print before asking whether to go on. Left out: all.
- * @throws AeronError INVALID_ARGUMENT unless it is at least 1.
+ * Prints each recording with its frames.
+ *
+ * @param limit the number of frames of each recording to print before asking whether to go on. If it is left out, all
+ * frames are printed.
+ * @throws AeronError INVALID_ARGUMENT if `limit` is less than 1.
  */
 export async function dump(call: ArchiveToolCall, limit?: number): Promise<void> {
   const frameLimit = limit ?? Number.POSITIVE_INFINITY;

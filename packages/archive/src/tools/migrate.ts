@@ -27,7 +27,7 @@ import { markFilePath, whileStopped } from './tool-call.ts';
 
 interface MigrationStep {
   readonly version: number;
-  /** Position in the new name of a segment file, from the number in the old one. */
+  /** Computes the position for the new name of a segment file from the number in its old name. */
   readonly newPosition?: (recording: RecordingDescriptor, number: number) => number;
   /** Whether the catalog gets the layout with entries of any length. */
   readonly convertsCatalog?: boolean;
@@ -89,7 +89,8 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
     replaceFile(platform.files, journal, encodeVersionedJson(FORMATS.migration, renames));
   }
   for (const [source, target] of renames) {
-    // The names after it are free, so a target that exists is the renamed file.
+    // The renames are ordered so that each target name is free when its turn comes. So if the target exists, an
+    // interrupted run has already done this rename.
     if (platform.files.kind(`${directory}/${target}`) === 'none') {
       platform.files.rename(`${directory}/${source}`, `${directory}/${target}`);
       call.print(`renamed ${source} to ${target}`);
@@ -100,7 +101,7 @@ function take(call: ArchiveToolCall, from: number, { version, newPosition, conve
   writeMarkVersion(call, version);
 }
 
-/** Renames from the highest position down, since a file can take the name of the next one. */
+/** Lists the renames from the highest position down, because a file's new name can be the old name of the next file. */
 function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosition']): readonly Rename[] {
   if (newPosition === undefined) {
     return [];
@@ -130,7 +131,11 @@ function planRenames(call: ArchiveToolCall, newPosition: MigrationStep['newPosit
   return renames;
 }
 
-/** @throws AeronError FILE_ACCESS for the empty journal of Java Aeron, which does not say what is left to do. */
+/**
+ * Reads the renames of an interrupted migration from its journal.
+ * @throws AeronError FILE_ACCESS if Java Aeron wrote the journal. Its journal is empty, and does not say what is left
+ * to do.
+ */
 function readJournal({ platform }: ArchiveToolCall, journal: string): readonly Rename[] {
   const renames = decodeVersionedJson(FORMATS.migration, platform.files.read(journal), journal) as readonly Rename[];
   try {
@@ -150,7 +155,7 @@ function updateCatalog(call: ArchiveToolCall, version: number, isConverted: bool
   const path = `${call.directory}/${CATALOG_FILE_NAME}`;
   const content = new AtomicBuffer(call.platform.files.read(path));
   if (content.getInt32(CATALOG_HEADER_VERSION_OFFSET) >= version) {
-    return; // before it was interrupted
+    return; // an interrupted run has already updated the catalog
   }
   const updated = isConverted ? convertOldCatalog(content) : content;
   updated.putInt32(CATALOG_HEADER_VERSION_OFFSET, version);

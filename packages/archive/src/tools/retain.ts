@@ -69,7 +69,10 @@ function plan(
   return planRetention(recordings, limits, platform.clock.epochMs());
 }
 
-/** The catalog first: files that no recording needs do no harm if this is interrupted. */
+/**
+ * Applies the cuts. The catalog is changed before the files are deleted, so an interruption leaves only unused files,
+ * which do no harm.
+ */
 function carryOut(call: ArchiveToolCall, cuts: readonly RetentionCut[]): void {
   const { files } = call.platform;
   changeCatalog(call, (catalog) => {

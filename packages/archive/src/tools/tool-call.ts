@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The context of a call of archive-tool. Applications that use the tool as a library provide it without a terminal. */
+/**
+ * The context in which a command of archive-tool runs. An application that uses the tool as a library supplies its own
+ * context, which needs no terminal.
+ */
 
 import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
@@ -20,20 +23,22 @@ export interface ArchiveToolCall {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
   readonly directory: string;
-  /** Takes each result: as a text for people, and as details for programs unless it is a mere remark. */
+  /**
+   * Receives each result. `text` is for people. `info` has the details for programs, and is left out for a mere remark.
+   */
   readonly print: (text: string, info?: object) => void;
-  /** Asks before something is lost for good. */
+  /** Asks the user for confirmation before data is deleted permanently. */
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */
   readonly askForMore: (question: string) => Promise<boolean>;
   /**
-   * Change the files even if an archive is running. It may overwrite the changes, and the changes may damage
-   * recordings.
+   * Whether to change the files even if an archive is running. That archive may overwrite the changes, and the changes
+   * may damage recordings.
    */
   readonly isForced: boolean;
 }
 
-/** The reason why a recording can't be used, in Java Aeron's words. */
+/** The error message for a recording id that does not exist, worded as in Java Aeron. */
 export function unknownRecording(recordingId: number): string {
   return `no recording found with recordingId: ${recordingId}`;
 }
@@ -104,7 +109,7 @@ export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Prom
   }
 }
 
-/** @returns what unlocks it again; undefined if an archive is running. */
+/** Locks the mark file. @returns a function that unlocks it; undefined if an archive is running. */
 function lockDirectory(call: ArchiveToolCall): (() => void) | undefined {
   return lockUnusedMarkFile(call.platform, markFilePath(call), existingLayout);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `verify`: checks recordings against their files. Recordings with errors become INVALID, and those that were and have
- * none become VALID again. Missing or wrong stop positions are repaired.
+ * `verify`: checks recordings against their files. A recording with errors becomes INVALID, and an INVALID recording
+ * without errors becomes VALID again. Missing or wrong stop positions are repaired.
  */
 import { RecordingState } from '@aeron/codecs/archive';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -21,7 +21,7 @@ import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `verify`. */
 export interface VerifyOptions {
-  /** Left out: all recordings. */
+  /** The recording to verify. If this is left out, all recordings are verified. */
   readonly recordingId?: number | undefined;
   /** Look at all segments, not only at the last one of each recording. */
   readonly isComplete?: boolean;
@@ -106,7 +106,7 @@ class Verifier {
     return this.#frameProblemOf(recording, this.#isComplete ? startPosition : Math.max(startPosition, lastBase));
   }
 
-  /** All that a protected recording has confirmed must be intact. */
+  /** Verifies all confirmed frames of a protected recording. Returns the problem, or undefined if there is none. */
   #commitFileProblemOf({ recordingId }: RecordingDescriptor): string | undefined {
     const store = segmentsOf(this.#call);
     if (readCommitFile(store.files, store.directory, recordingId).record === undefined) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The interface of an `ArchiveClient` for its parts: the operations of the archive, and the current connection. */
+/** What the helpers of an `ArchiveClient` see of it: the operations of the archive, and the current connection. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron } from '@aeron/client';
 import type { WaitLimits } from '@aeron/client/internal';
@@ -19,13 +19,13 @@ export interface RecordingFilter extends ArchiveWaitOptions {
 
 export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof EventEmitter> {
   readonly config: ArchiveClientConfig;
-  /** It is replaced when the media driver restarts. */
+  /** The client of the media driver. It is replaced when the media driver restarts. */
   readonly aeron: Aeron;
   /** Undefined while there is no connection. */
   readonly session: ArchiveSession | undefined;
   readonly isConnected: boolean;
   readonly isClosed: boolean;
-  /** Defined while it is no use to wait for a connection. */
+  /** The reason why waiting for a connection is pointless at the moment, or undefined if a caller may wait. */
   readonly failure: Error | undefined;
   /** Waits for a connection, by default up to the message timeout. */
   awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession>;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of an archive client: the settings of archive-client-settings.ts, and objects. */
+/**
+ * The options of an archive client: the settings of archive-client-settings.ts, plus objects such as the Aeron client
+ * and the error handler.
+ */
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a control session with an archive open: connects again whenever it is lost. It works only while `poll` is
- * called.
+ * Keeps a control session with an archive open, and connects again whenever the session is lost. The link works only
+ * while `poll` is called.
  *
- * An archive that has gone with its media driver can't say so, and the image of its responses takes ten seconds to time
- * out. So the link opens a second session beside one that is silent. An archive that serves the second session and not
- * the first has restarted. One that only stalls serves neither, and keeps its session. See ADR 242.
+ * If an archive stops together with its media driver, it can't notify the client, and the image of its responses takes
+ * ten seconds to time out. To notice a restart sooner, the link opens a second session when the first one falls silent.
+ * An archive that serves the second session but not the first has restarted. An archive that has only stalled serves
+ * neither, and the link keeps the first session. See ADR 242.
  *
  * @source aeron-archive/AsyncAeronArchive
  */
@@ -16,13 +17,14 @@ import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveSession } from './archive-session.ts';
 import { AsyncConnect } from './async-connect.ts';
 
-/** An archive pings its clients once a second by default. After this much silence, the link asks it something. */
+/** After this much silence, the link sends a probe request. By default an archive pings its clients once a second. */
 const SILENCE_NS = 1_250_000_000;
-/** The time for the answer, before the link opens a second session. */
+/** How long the link waits for the answer to its probe request before it opens a second session. */
 const ANSWER_NS = 250_000_000;
 /**
- * The media driver of an archive that is shutting down can take a connect request that nobody will answer. So the first
- * attempt after a lost session waits only this long for its answer, and each further one twice as long.
+ * How long the first attempt to reconnect waits for the answer to its connect request. Each further attempt waits twice
+ * as long. The wait is short because the media driver of an archive that is shutting down may accept a connect request
+ * that is never answered.
  */
 const FIRST_PATIENCE_NS = 1_000_000_000;
 
@@ -34,17 +36,19 @@ export interface ArchiveLinkListener {
 }
 
 export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
-  /** When the last session was lost. Infinity while there is one, and before the first. */
+  /** When the last session was lost. It is Infinity while a session is open, and before the first session. */
   lostAtNs = Number.POSITIVE_INFINITY;
   readonly #config: ArchiveClientConfig;
   readonly #listener: ArchiveLinkListener;
   #session: ArchiveSession | undefined;
-  /** Over IPC, the media driver knows when the archive has gone. */
+  /**
+   * Only sessions over the network are watched for silence. Over IPC, the media driver knows when the archive has gone.
+   */
   readonly #isOverNetwork: boolean;
   /** When the archive last sent something to the session. */
   #heardNs = 0;
   #heardCount = 0;
-  /** When the link asked the silent archive; Infinity if it has not. */
+  /** When the link sent a probe request to the silent archive; Infinity if it has sent none. */
   #askedNs = Number.POSITIVE_INFINITY;
   #patienceNs = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -58,11 +62,11 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
 
   /** Undefined while there is no connection. */
   get session(): ArchiveSession | undefined {
-    // A session learns only at its next poll that the media driver has gone.
+    // Check the Aeron client too, because a session learns only at its next poll that the media driver has gone.
     return this.#session?.state === 'CONNECTED' && !this.#session.aeron.isClosed ? this.#session : undefined;
   }
 
-  /** The time at which `poll` has work that no wake-up announces. */
+  /** The time by which `poll` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
     const { session } = this;
     if (session === undefined || !this.#isOverNetwork) {
@@ -129,8 +133,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#askedNs + ANSWER_NS) {
       return this.connect();
     } else if (this.#askedNs === Number.POSITIVE_INFINITY && nowNs >= this.#heardNs + SILENCE_NS) {
-      // An archive may ping less often, and any answer shows that it still has the session. The oldest archives know no
-      // request for their id.
+      // The archive may just be configured to ping less often, so send a request: any answer shows that it still has
+      // the session. The oldest archives don't know `ArchiveIdRequest`, so they get another request.
       if (session.archiveId === -1n) {
         session.request('StopPositionRequest', { recordingId: 0 });
       } else {

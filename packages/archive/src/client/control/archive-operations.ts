@@ -2,8 +2,8 @@
 /**
  * The operations of an archive that need nothing but a session. Every client of this package has them.
  *
- * All of them reject with ArchiveError if the archive refuses, AeronError TIMEOUT, ARCHIVE_DISCONNECTED or CLOSED, and
- * the reason of the signal.
+ * Each operation can reject with ArchiveError if the archive refuses, with AeronError TIMEOUT, ARCHIVE_DISCONNECTED or
+ * CLOSED, or with the abort reason of the signal.
  *
  * @source aeron-archive/AeronArchive
  */
@@ -33,7 +33,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Makes a request of the control protocol and waits for its result.
    *
-   * @param fields of the message, without the ids that the client sets.
+   * @param fields the fields of the request message, without the ids that the client sets.
    */
   abstract request<Name extends ArchiveRequestName>(
     name: Name,
@@ -46,7 +46,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /** Stops recording a publication. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
   /**
-   * Stops recording a channel and stream. Endpoint, interface, control, session id and tags must be those of the start.
+   * Stops recording a channel and stream. The channel must have the same endpoint, interface, control, session id and
+   * tags as when the recording was started.
    */
   stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
   async stopRecording(...given: StopRecordingArguments): Promise<void> {
@@ -108,7 +109,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The subscriptions by which the archive records at the moment.
    *
-   * @param pseudoIndex the number of matches to skip.
+   * @param pseudoIndex the number of subscriptions to skip, whether they match or not.
    * @param streamId undefined for all streams.
    */
   async listRecordingSubscriptions(
@@ -167,7 +168,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The position up to which a recording would survive a power failure of the archive's machine.
    *
-   * @throws AeronError ARCHIVE if the archive can't tell: a Java archive can't.
+   * @throws AeronError ARCHIVE if the archive does not support this request, as is the case with a Java archive.
    */
   getDurablePosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return this.#extension('DurablePositionRequest', { recordingId }, options);
@@ -201,7 +202,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    */
   async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
     const fields = retentionFields(retention);
-    // An archive answers a request without limits at once, so this shows whether it knows the request.
+    // First find out whether the archive supports retention. A request without limits serves as the probe, because an
+    // archive that supports it answers at once.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
     await this.#extension('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
@@ -216,7 +218,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
   }
 
-  /** Deletes the files of detached segments. @returns their number. */
+  /** Deletes the files of detached segments. @returns the number of files. */
   async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('DeleteDetachedSegmentsRequest', { recordingId }, options)).relevantId;
   }
@@ -224,22 +226,23 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Deletes segments at the start of a recording.
    *
-   * @param newStartPosition start of a segment.
-   * @returns their number.
+   * @param newStartPosition the position at which the recording is to begin. It must be the start of a segment.
+   * @returns the number of deleted segments.
    */
   async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, options)).relevantId;
   }
 
-  /** Adds detached segments to the recording again. @returns their number. */
+  /** Adds detached segments to the recording again. @returns the number of attached segments. */
   async attachSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('AttachSegmentsRequest', { recordingId }, options)).relevantId;
   }
 
   /**
-   * Moves all segments of a recording to the start or the end of another one that it continues.
+   * Moves all segments of the source recording to the start or the end of the destination recording. One of the two
+   * recordings must continue the other.
    *
-   * @returns their number.
+   * @returns the number of moved segments.
    */
   async migrateSegments(srcRecordingId: number, dstRecordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
@@ -281,7 +284,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Makes a request that not all archives know. An archive that does not know it ignores it, and answers the next one.
+   * Makes a request that not all archives know. An archive ignores an unknown request, so a standard request is sent
+   * right after it. If the standard request is answered first, the archive does not know the first one.
    */
   async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,

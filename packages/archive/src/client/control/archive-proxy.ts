@@ -25,7 +25,7 @@ type AllFields<Name extends ArchiveRequestName> = Parameters<SbeMessageOf<Archiv
 /** The fields of a request that the caller has to set. */
 export type ArchiveRequestFields<Name extends ArchiveRequestName> = Omit<AllFields<Name>, 'controlSessionId'>;
 
-/** Holds every request without variable-length fields. */
+/** This many bytes are enough for any request, apart from its variable-length fields. */
 const FIXED_LENGTH = 256;
 const INITIAL_LENGTH = 1024;
 

@@ -20,7 +20,7 @@ export interface RequestFollower {
 export interface ArchiveRequestOptions extends RequestFollower {
   /** The time to wait for the response. By default it is the message timeout of the client. */
   readonly timeoutNs?: number | undefined;
-  /** Sends the request in place of the session's own proxy. */
+  /** A proxy that sends this request in place of the session's own proxy. */
   readonly proxy?: ArchiveProxy | undefined;
   /** Called once, when the request is done. It must not throw. */
   readonly onDone?: ((request: ArchiveRequest<unknown>) => void) | undefined;

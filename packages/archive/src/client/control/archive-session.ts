@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A control session with an archive: sends requests and matches what the archive sends to them. It works only while
- * `poll` is called, and never waits, so it suits any duty cycle. `AeronArchive` polls one from the event loop.
+ * A control session with an archive. It sends requests, and matches the archive's responses to those requests. It works
+ * only while `poll` is called, and never waits, so it suits any duty cycle. `AeronArchive` polls its session from the
+ * event loop.
  */
 
 import type { Aeron, Subscription } from '@aeron/client';
@@ -36,9 +37,9 @@ import { retentionResultOf } from './retention.ts';
 export interface ArchiveSessionListener {
   /** Something has happened to a recording that this client has asked for. */
   onRecordingSignal?(signal: RecordingSignalEvent): void;
-  /** Something failed after its request had succeeded. `error.correlationId` is that of the request. */
+  /** An operation failed after the archive had accepted its request. `error.correlationId` identifies the request. */
   onError?(error: ArchiveError): void;
-  /** The disk of the archive is almost full, has ended a recording, or has space again. */
+  /** The archive's disk is almost full, a recording has ended for lack of space, or there is space again. */
   onStorageSpace?(space: StorageSpace): void;
   /** The archive has gone or has closed the session. */
   onDisconnected?(): void;
@@ -56,7 +57,10 @@ export class ArchiveSession {
   archiveVersion = 0;
   readonly #stream: ControlStream;
   readonly #pending: PendingRequests;
-  /** Correlation ids of followed replications, by replication id: their signals and late errors carry that id. */
+  /**
+   * Maps a replication id to the correlation id of the request that started the replication, if that request has a
+   * follower. The signals and late errors of a replication carry only the replication id.
+   */
   readonly #replications = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
   readonly #followers = new Map<number | bigint, RequestFollower>();
@@ -65,7 +69,10 @@ export class ArchiveSession {
   #fragmentCount = 0;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
-  /** @param streams to and from the archive. The session closes them. @internal */
+  /**
+   * @param streams the proxy for requests and the subscription for responses. The session closes both.
+   * @internal
+   */
   constructor(
     aeron: Aeron,
     config: ArchiveClientConfig,
@@ -118,7 +125,7 @@ export class ArchiveSession {
     return this.#sharesDriver;
   }
 
-  /** @internal It grows with everything that the archive sends, also with its pings. */
+  /** @internal The number of fragments received from the archive, including its pings. */
   get fragmentCount(): number {
     return this.#fragmentCount;
   }
@@ -128,7 +135,7 @@ export class ArchiveSession {
     return this.#pending.count > 0;
   }
 
-  /** @internal The time at which `poll` has work that no wake-up announces. */
+  /** @internal The time by which `poll` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
     return this.#pending.nextPollNs;
   }
@@ -161,7 +168,7 @@ export class ArchiveSession {
     } else if (this.archiveVersion < neededVersion(name, fields)) {
       settleForOlderArchive(this, request, fields, options.timeoutNs);
     } else if (remainingCount === 0) {
-      request.succeed(0n); // an archive never answers such a listing
+      request.succeed(0n); // an archive never answers a request to list zero entries
     } else {
       this.#pending.add({
         request: request as ArchiveRequest<unknown>,
@@ -174,7 +181,7 @@ export class ArchiveSession {
     return request;
   }
 
-  /** Forgets a request. Its effects at the archive stay. */
+  /** Stops tracking a request. This does not undo anything that the archive has done for the request. */
   abandon({ correlationId }: { readonly correlationId: number }): void {
     this.#pending.remove(correlationId);
     this.#followers.delete(correlationId);
@@ -226,7 +233,7 @@ export class ArchiveSession {
     this.listener.onRecordingSignal?.(signal);
   }
 
-  /** The archive repeats the event. The listener only gets changes. */
+  /** The archive repeats its storage space event, so the listener is called only when something has changed. */
   #onStorageSpace(message: StorageSpaceEventFlyweight): void {
     const { controlSessionId, ...space } = message.toObject();
     if (space.isLow !== this.#space?.isLow || space.failedRecordingCount !== this.#space.failedRecordingCount) {
@@ -243,7 +250,7 @@ export class ArchiveSession {
         const error = errorOf(message, archiveErrorCode(message.relevantId), 'a request failed after it had succeeded');
         (this.#followerOf(correlationId)?.onLaterError ?? this.listener.onError)?.(error);
       }
-      return; // also a repeated response to the connect request
+      return; // anything else is ignored, such as a repeated response to the connect request
     }
     const { request, remainingCount } = pending;
     this.#pending.remove(correlationId);

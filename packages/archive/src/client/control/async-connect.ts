@@ -28,7 +28,7 @@ export class AsyncConnect {
   readonly #streams: ControlStreams;
   readonly #connectResponseTimeoutNs: number;
   #deadlineNs: number;
-  /** Each step counts as progress once, however often the archive sends a challenge. */
+  /** The steps reached so far. Only a new step restarts the timeout, so repeated challenges can't prolong the wait. */
   readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
   #handshake: Handshake | undefined;
   #session: ArchiveSession | undefined;
@@ -53,7 +53,8 @@ export class AsyncConnect {
   }
 
   /**
-   * @internal The time at which `poll` has work that no wake-up announces. Connections and responses cause wake-ups.
+   * @internal The time by which `poll` must be called even if nothing wakes the thread. Connections and responses do
+   * wake the thread.
    */
   get nextPollNs(): number {
     const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
@@ -116,7 +117,7 @@ export class AsyncConnect {
     }
   }
 
-  /** The first request makes the archive regard the session as active. */
+  /** Creates the session and sends a first request, because the archive regards a session as active only after that. */
   #openSession({ proxy, archiveVersion }: Handshake, subscription: Subscription): void {
     this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
     this.#session.archiveVersion = archiveVersion;
@@ -149,7 +150,8 @@ export class AsyncConnect {
   }
 }
 
-// The steps of connecting to an archive. The text says what is wrong if the step takes too long, and what to check.
+// The steps of connecting to an archive. Each step has a text for its timeout error, which says what is wrong and what
+// to check.
 
 /**
  * The steps to a control session, with the numbers that Java Aeron gives them.
@@ -174,10 +176,11 @@ export type ConnectStep = keyof typeof CONNECT_STEPS;
 
 // Adds the two streams of a control session without waiting for the media driver.
 //
-// The driver gives the request publication a session id that is unique on its stream. The response channel carries the
-// same id, so clients that share a response channel get only their own responses. With `control-mode=response` the
-// archive answers at the address that the requests come from. Then the subscription comes first, because the request
-// channel names it.
+// Normally the request publication is added first. The driver gives it a session id that is unique on its stream. The
+// response channel carries the same id, so clients that share a response channel get only their own responses.
+//
+// With `control-mode=response`, the archive answers at the address that the requests come from. In that mode the
+// subscription is added first, because the request channel refers to it.
 
 class ControlStreams {
   readonly #aeron: Aeron;
@@ -271,10 +274,10 @@ class Handshake {
   }
 
   /**
-   * One step.
+   * Does the next step of the handshake.
    *
    * @param nextCorrelationId gives an id for a request.
-   * @returns whether the session is open. Its id is that of the proxy then.
+   * @returns whether the session is open. If it is, the proxy holds the session's id.
    * @throws ArchiveError if the archive refuses.
    */
   poll(nextCorrelationId: () => number): boolean {

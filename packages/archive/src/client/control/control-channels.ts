@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Completes the two channels between client and archive. */
+/** Fills in the defaults of the request channel and the response channel between client and archive. */
 import { ChannelUri, IPC_MEDIA } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError } from '@aeron/core/internal';
 import type { ArchiveClientSettings } from './archive-client-settings.ts';
 
-/** Hosts at which client and archive find each other only if they share a machine. */
+/** Matches loopback endpoints, which work only if client and archive are on the same machine. */
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 
@@ -24,7 +24,8 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   const request = ChannelUri.parse(settings.controlRequestChannel);
   const response = ChannelUri.parse(settings.controlResponseChannel ?? chooseResponseChannel(request));
   if (!response.hasControlModeResponse) {
-    // Each client gets a session id of its own. Applications pass on channels that have the id of another client.
+    // Each client needs a session id of its own, but an application may reuse a channel that has the id of another
+    // client.
     request.remove('session-id');
     response.remove('session-id');
   }
@@ -32,9 +33,10 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
 }
 
 /**
- * Over IPC, the control streams are ordinary streams, so the archive would read messages on them as requests.
+ * Checks that the application does not use an IPC control stream for its own messages. Over IPC, the control streams
+ * are ordinary streams, so the archive would read such messages as requests.
  *
- * @throws AeronError INVALID_ARGUMENT if the application wants to use one of them.
+ * @throws AeronError INVALID_ARGUMENT if the channel and stream id are those of a control stream.
  */
 export function checkNotControlStream(
   { channels, settings }: { readonly channels: ControlChannels; readonly settings: ArchiveClientSettings },
@@ -51,7 +53,10 @@ export function checkNotControlStream(
   }
 }
 
-/** The endpoint of an archive on another machine, if the settings don't say where that archive can answer. */
+/**
+ * Returns the archive's endpoint if the archive is on another machine and the settings have no response channel.
+ * Otherwise returns undefined.
+ */
 export function unansweredEndpoint(settings: ArchiveClientSettings): string | undefined {
   const endpoint = ChannelUri.parse(settings.controlRequestChannel).get('endpoint');
   return settings.controlResponseChannel === undefined && !LOCAL_ENDPOINT.test(endpoint ?? '') ? endpoint : undefined;

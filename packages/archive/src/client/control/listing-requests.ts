@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
+/**
+ * The requests that count as listings. An archive answers most of them with one descriptor per match, and refuses all
+ * of them while it is sending another listing.
+ */
 
 import type { PositionReport } from '../../common/position-report.ts';
 import type { RecordingDamage } from '../../common/recording-damage.ts';
@@ -8,7 +11,7 @@ import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './rec
 import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
-  /** It is no listing: its one report is the whole answer. */
+  /** This request is not a listing. Its whole answer is one report. */
   AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
   ReadTimesRequest: Uint8Array;
@@ -40,7 +43,10 @@ const MOST_DESCRIPTORS: {
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 
-/** The most descriptors that can answer a request; undefined if the request can be sent during a listing. */
+/**
+ * The maximum number of descriptors in the answer to a request. Undefined means that the request is not a listing, so
+ * it can be sent while a listing is in progress.
+ */
 export function maxDescriptorCount<Name extends ArchiveRequestName>(
   name: Name,
   fields: ArchiveRequestFields<Name>,

@@ -7,7 +7,7 @@ import type { ArchiveRequestName } from './archive-proxy.ts';
 import type { ArchiveRequest, ArchiveRequestOptions } from './archive-request.ts';
 import { REPLAY_ALL_AND_STOP } from './replay-params.ts';
 
-/** The part of a session that asks an older archive. */
+/** The part of a session that is needed to send substitute requests to an older archive. */
 interface OlderSession {
   readonly archiveVersion: number;
   request(
@@ -17,7 +17,9 @@ interface OlderSession {
   ): unknown;
 }
 
-/** The first protocol version with a request. Java Aeron has 1.11 from release 1.44 on, and 1.12 from 1.49 on. */
+/**
+ * The protocol version that introduced each request. Java Aeron has 1.11 from release 1.44 on, and 1.12 from 1.49 on.
+ */
 const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
   ArchiveIdRequest: composeVersion(1, 11, 0),
   MaxRecordedPositionRequest: composeVersion(1, 11, 0),
@@ -28,8 +30,10 @@ const FIRST_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
 const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
 /**
- * An active recording has a recording position, and a stopped one a stop position. It can be extended and stop between
- * two requests, so each is asked for twice. A recording with neither gives -1, as it does in newer archives.
+ * The last of the four steps that emulate `MaxRecordedPositionRequest`. The steps ask in turn for the recording
+ * position, which an active recording has, and the stop position, which a stopped recording has. Each is asked for
+ * twice, because the recording can be extended or stop between two requests. If the recording has neither position, the
+ * result is -1, as in newer archives.
  */
 const LAST_POSITION_STEP = 3;
 
@@ -39,7 +43,10 @@ export function neededVersion(name: ArchiveRequestName, fields: object): number 
   return stopsAtEnd ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (FIRST_VERSIONS[name] ?? 0);
 }
 
-/** Answers a request by older ones, or fails it with both versions. */
+/**
+ * Settles a request that the archive is too old to understand. The request is emulated if possible. Otherwise it fails
+ * with an error that names the archive's version and the required version.
+ */
 export function settleForOlderArchive(
   session: OlderSession,
   request: ArchiveRequest<unknown>,

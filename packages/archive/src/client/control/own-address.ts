@@ -6,9 +6,11 @@ import { ConfigurationError, type NetworkInterface, type Platform } from '@aeron
 const LOOKUP_POLL_MS = 1;
 
 /**
- * @param endpoint of the archive.
- * @returns the address as the host of an endpoint; undefined if several interfaces could lead to the archive.
- * @throws ConfigurationError if the archive's name is unknown.
+ * Finds this machine's address on the network interface that leads to the archive.
+ *
+ * @param endpoint the endpoint of the archive.
+ * @returns the address, in the form of an endpoint's host; undefined if several interfaces could lead to the archive.
+ * @throws ConfigurationError if the archive's host name is unknown.
  */
 export async function findOwnAddress(
   { names, datagrams, scheduler }: Platform,

@@ -30,7 +30,7 @@ export class PendingRequests {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsent = new Set<Entry>();
-  /** Listings that wait for the end of `#listing`. They are older than all in `#unsent`. */
+  /** Listings that wait for the end of `#listing`. They are older than every request in `#unsent`. */
   readonly #heldListings = new Set<Entry>();
   /** The listing that the archive is working on. */
   #listing: Entry | undefined;
@@ -50,7 +50,7 @@ export class PendingRequests {
     return this.#entries.size;
   }
 
-  /** The time at which `send` or `expire` has work that no wake-up announces. */
+  /** The time by which `send` or `expire` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
     if (this.#unsent.size > 0 || (this.#heldListings.size > 0 && this.#listing === undefined)) {
       return RETRY_SOON;
@@ -83,7 +83,7 @@ export class PendingRequests {
     return this.#entries.get(correlationId);
   }
 
-  /** Gives a listing that makes progress its whole timeout again. */
+  /** Restarts the timeout of a listing that has made progress. */
   extendDeadline(correlationId: number | bigint): void {
     const entry = this.#entries.get(correlationId);
     if (entry !== undefined) {

@@ -22,7 +22,7 @@ export class RecordedPosition {
   }
 
   /**
-   * Asks, or looks for the answer.
+   * Sends the next request when it is due, or checks whether the pending request has been answered.
    *
    * @returns whether `position` is new.
    * @throws the error of the request.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog's own RecordingDescriptor
- * also has the state.
+ * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog has a RecordingDescriptor
+ * type of its own, which also holds the state of the recording.
  */
 import {
   type RecordingDescriptorFields,
@@ -12,7 +12,7 @@ import {
   type RecordingSubscriptionDescriptorFlyweight,
 } from '@aeron/codecs/archive';
 
-/** Fields of a message that only serve to find its request. */
+/** The fields of a response that only serve to match it to its request. */
 type RequestFields = 'controlSessionId' | 'correlationId';
 
 /**

@@ -23,9 +23,9 @@ export interface ReplayParams {
   readonly length?: number | undefined;
   /** The replay never passes the value of this counter of the archive's media driver. */
   readonly boundingLimitCounterId?: number | undefined;
-  /** Most bytes that the archive reads at once. By default its own setting. */
+  /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
-  /** The token for a replay over a response channel; see `ArchiveSession`. By default none. */
+  /** The token for a replay over a response channel, as returned for a `ReplayTokenRequest`. By default none. */
   readonly replayToken?: bigint | undefined;
 }
 
@@ -41,15 +41,16 @@ export interface ReplicationParams {
   readonly dstRecordingId?: number | undefined;
   /** Destination of the live stream to join once the copy has caught up. By default none. */
   readonly liveDestination?: string | undefined;
-  /** Channel on which the copying archive receives. By default its own setting. */
+  /** The channel on which the copying archive receives. By default that archive uses its own setting. */
   readonly replicationChannel?: string | undefined;
-  /** Tags of the copying archive's subscription. By default it chooses them. */
+  /** Tags of the copying archive's subscription. By default that archive chooses them. */
   readonly channelTagId?: bigint | number | undefined;
   readonly subscriptionTagId?: bigint | number | undefined;
-  /** Most bytes that the source archive reads at once. By default its own setting. */
+  /** The most bytes that the source archive reads at once. By default that archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
   /**
-   * Session id of the copy on its way. Not together with `liveDestination`. By default that of the source recording.
+   * The session id of the stream that carries the copy. By default it is the session id of the source recording. It
+   * can't be combined with `liveDestination`.
    */
   readonly replicationSessionId?: number | undefined;
   /** The credentials for the source archive. */
@@ -82,7 +83,9 @@ export function replayFields(
   };
 }
 
-/** The Java archive reads no units in `linger`: a number of ns is understood by all. */
+/**
+ * Rewrites the channel's `linger` as a number of nanoseconds, because the Java archive does not understand units there.
+ */
 function withPlainLinger(replayChannel: string): string {
   const uri = ChannelUri.parse(replayChannel);
   const lingerNs = parseDurationNs(uri.get('linger') ?? '');

@@ -7,11 +7,11 @@ import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** The limits of an archive's data. Give at least one. */
 export interface RetentionOptions {
-  /** Segments that were last written longer ago are deleted. */
+  /** Segments whose last write is older than this are deleted. */
   readonly maxAgeMs?: Duration | undefined;
-  /** The oldest segments are deleted while all recordings together have more bytes. */
+  /** The oldest segments are deleted until all recordings together have at most this many bytes. */
   readonly maxBytes?: Size | undefined;
-  /** The recordings that stopped first are deleted while there are more. */
+  /** While there are more recordings than this, the recordings that stopped first are deleted. */
   readonly maxCount?: number | undefined;
   /** Only recordings of this stream are counted and deleted. Default: all streams. */
   readonly streamId?: number | undefined;
@@ -33,7 +33,12 @@ export interface RetentionResult {
 const LIMITS = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
 const OPTIONS: readonly string[] = [...LIMITS, 'streamId', 'dryRun'];
 
-/** Strict, because a misspelt `dryRun` or a NaN would delete data. @throws AeronError INVALID_ARGUMENT. */
+/**
+ * Converts the options to the fields of the request. It checks them strictly, because a misspelt `dryRun` or a NaN
+ * would delete data.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ */
 export function retentionFields(
   options: RetentionOptions,
 ): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {

@@ -19,11 +19,11 @@ import type { Fingerprint } from './fingerprint.ts';
 const SYNC_POLL_MS = 1;
 
 /**
- * The progress of a consumer, as plain data. It identifies its recording by details that a copy in another archive has
- * too, so a consumer can go on there.
+ * The progress of a consumer, as plain data. A checkpoint identifies its recording by details that also hold for a copy
+ * of the recording, so the consumer can continue in another archive that has such a copy.
  */
 export interface Checkpoint {
-  /** The id in the archive that the consumer has read last. */
+  /** The id of the recording in the archive from which the consumer last read. */
   readonly recordingId: number;
   readonly streamId: number;
   readonly initialTermId: number;
@@ -31,7 +31,7 @@ export interface Checkpoint {
   readonly startTimestamp: number;
   /** The end position of the last consumed message. */
   readonly position: number;
-  /** Identifies the messages before `position`. It shows whether the bytes before the position are still the same. */
+  /** Hashes of the last messages before `position`. They show whether the recording still has the same data there. */
   readonly fingerprint: Fingerprint;
 }
 
@@ -51,7 +51,7 @@ export class CheckpointFile {
   readonly #files: Files;
   readonly #directory: string;
   readonly #scheduler: Platform['scheduler'];
-  /** The last saved checkpoint. It keeps an idle consumer from writing. */
+  /** The checkpoint that was saved last, as JSON. An unchanged checkpoint is not written again. */
   #saved: string | undefined;
 
   constructor({ files, scheduler }: Platform, directory: string, name: string) {
@@ -63,11 +63,11 @@ export class CheckpointFile {
   }
 
   /**
-   * Locks the name until the returned file is closed, or the process ends. The lock has a file of its own, because the
-   * checkpoint's file is replaced.
+   * Locks the consumer's name until the returned file is closed, or the process ends. The lock has a file of its own,
+   * because each save replaces the checkpoint file.
    *
-   * @param warn is told if the file system has no locks.
-   * @throws ConfigurationError if another loop has the name.
+   * @param warn is called if the file system does not support locks.
+   * @throws ConfigurationError if another loop already consumes under this name.
    */
   lock(warn: (error: Error) => void): OpenFile {
     this.#files.createDirectories(this.#directory);

@@ -20,7 +20,7 @@ import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } 
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
-/** A recording and its copies share these, and other recordings don't. */
+/** The fields that identify a recording. Copies of a recording have the same values, and other recordings don't. */
 const IDENTITY = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
@@ -43,8 +43,8 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    */
   readonly loadCheckpoint?: (() => Checkpoint | undefined | Promise<Checkpoint | undefined>) | undefined;
   /**
-   * The interval at which the checkpoint is saved. After a crash, the messages of one interval come again. Default
-   * 1000.
+   * The interval at which the checkpoint is saved. After a crash, the messages since the last save are delivered again.
+   * Default 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
   /**
@@ -62,8 +62,8 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
 }
 
 /**
- * Iterate it to consume. A message counts as processed when the next one is requested; after a break or an error, it
- * comes again at the next start.
+ * A named reader of a recording, for use with `for await`. A message counts as processed when the next message is
+ * requested. If the loop ends by a break or an error, the current message is delivered again at the next start.
  */
 export class Consumer implements AsyncIterable<Message> {
   readonly #client: ArchiveAccess;
@@ -87,8 +87,9 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * The consumer's progress, including the last yielded message. An application that stores this together with its
-   * results processes each message exactly once. Its `loadCheckpoint` must return it at the next start.
+   * The consumer's progress, including the last yielded message. An application that stores this checkpoint together
+   * with its results processes each message exactly once. At the next start, the option `loadCheckpoint` must return
+   * the stored checkpoint.
    *
    * @throws AeronError INVALID_ARGUMENT before the loop has begun.
    */
@@ -169,7 +170,8 @@ export class Consumer implements AsyncIterable<Message> {
   }
 
   /**
-   * Reads the messages before a position, from the start of their term, which is the nearest known start of a frame.
+   * Computes the fingerprint of the messages before `end`. It reads from the start of their term, because that is the
+   * nearest position at which a frame is known to begin.
    */
   async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
     const { recordingId, startPosition, termBufferLength } = descriptor;
@@ -222,7 +224,10 @@ export class Consumer implements AsyncIterable<Message> {
     return pullMessages(client, source, signal);
   }
 
-  /** Each save waits for the previous one and then takes the newest position, so a slow disk never gets a stale one. */
+  /**
+   * Saves the checkpoint. Each save waits for the previous save and only then reads the position, so even a slow disk
+   * always gets the newest position.
+   */
   #save(processed: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;
     if (loadCheckpoint === undefined) {

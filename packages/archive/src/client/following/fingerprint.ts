@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A recording uses its positions again after a truncation, a restore or a power failure. So a reader keeps hashes of
- * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a
- * replay, so it also works with a Java archive.
+ * Fingerprints, with which a reader detects that a recording was rewritten. After a truncation, a restore or a power
+ * failure, a recording stores other data at positions that it has used before. So a reader keeps hashes of the last
+ * messages that it has read, and reads these messages again whenever it resumes. The check needs nothing but a replay,
+ * so it also works with a Java archive.
  */
 import type { Image, Message } from '@aeron/client';
 import { ImageFragmentAssembler } from '@aeron/client/low-level';
@@ -11,15 +12,18 @@ import { crc32c } from '../../checksum/checksum.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 
 /**
- * The messages that end in one block of this length form a span. It divides each term length, so a purge removes a span
- * as a whole or not at all.
+ * The messages that end in one block of this length form a span. Every term length is a multiple of this length, so a
+ * purge removes a span as a whole or not at all.
  */
 const BLOCK_LENGTH = 16 * 1024;
-/** From this length on, native code is faster. Stored checkpoints depend on the value. */
+/**
+ * Messages of at least this length are hashed by native code, which is faster for them. Stored checkpoints depend on
+ * this value.
+ */
 const LONG_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 
-/** Consecutive messages: the positions before the first and after the last one, and their hash. */
+/** A run of consecutive messages: its start position, its end position, and the hash of its messages. */
 export type MessageSpan = readonly [start: number, end: number, hash: number];
 
 /** Identifies the last messages that were read from a recording. */
@@ -30,7 +34,7 @@ export interface Fingerprint {
   readonly spans: readonly MessageSpan[];
 }
 
-/** The fingerprint of a stream that is being read. Adding a short message allocates nothing within a span. */
+/** The fingerprint of a stream that is being read. Adding a short message to the current span allocates nothing. */
 export class RunningFingerprint {
   sessionId = 0;
   #older: MessageSpan | undefined;
@@ -59,7 +63,8 @@ export class RunningFingerprint {
   add(image: Image, readPosition: number, end: number, messageHash: number): void {
     if (end > this.#blockEnd) {
       this.#older = this.spans.at(-1);
-      // Padding may lie between the two messages, but no message crosses the start of a term.
+      // The new span starts where the previous message ended, but not before the term of this message. Padding may lie
+      // between the two messages, and no message crosses the start of a term.
       this.#start = Math.max(this.#end || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
       this.#hash = 0;
       this.#blockEnd = Math.ceil(end / BLOCK_LENGTH) * BLOCK_LENGTH;
@@ -91,10 +96,10 @@ export function hashOfPayload(buffer: AtomicBuffer, offset: number, length: numb
 }
 
 /**
- * Reads the messages of the spans from a replay that begins with the first of them.
+ * Reads the messages of the spans from a replay that begins at the first span, and compares their hashes.
  *
- * @param unit what the hashes are of: whole messages, or single fragments.
- * @returns whether they are the same; undefined if the replay has ended before that was known.
+ * @param unit whether the hashes cover whole messages or single fragments.
+ * @returns whether the hashes match; undefined if the replay ended before that was known.
  */
 export function* compareSpans(
   image: Image,
@@ -126,7 +131,8 @@ export function* compareSpans(
 }
 
 /**
- * Whether an archive has refused a replay that begins within a frame. Older Java archives have no code for it.
+ * Whether an archive has refused a replay because it begins in the middle of a frame. This checks the error's text,
+ * because older Java archives have no error code for the case.
  */
 export function isWithinFrame(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
@@ -145,7 +151,10 @@ function hashOfWords(source: Pick<Message, 'getInt32' | 'getUint8'>, offset: num
   return hash;
 }
 
-/** A bijection of `hash`, so two hashes that differ never meet again on equal input. */
+/**
+ * Mixes a word into a hash. For a given word this is a bijection, so two different hashes stay different as long as
+ * they get the same words.
+ */
 export function mix(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, 0x9e3779b1);
   return product ^ (product >>> 15);

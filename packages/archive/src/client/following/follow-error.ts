@@ -58,8 +58,10 @@ export function recordingNotFound(recordingId: number, advice?: string): FollowE
 }
 
 /**
- * @param advice says how to go on if data is missing.
- * @returns the final failure that an error means; undefined if another attempt may help.
+ * Decides whether an error ends the reading for good.
+ *
+ * @param advice tells the user how to go on if data is missing.
+ * @returns the error as a FollowError; undefined if another attempt may help.
  */
 export function finalFailure(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {

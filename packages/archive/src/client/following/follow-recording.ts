@@ -31,9 +31,9 @@ export const FROM_LIVE = -2;
 const RETRY_DELAY_MS = 100;
 /** Time between two checks of a stopped recording that may be extended. */
 const STOPPED_INTERVAL_MS = 1000;
-/** Failed replays from the same position after which the recording counts as damaged. */
+/** After this many failed replays from the same position, the recording counts as damaged. */
 const MAX_FUTILE_REPLAYS = 3;
-/** A refusal can repeat ten times a second. The error handler gets one of them in this time. */
+/** The error handler is told of at most one retry per interval, because a refusal can repeat ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
 /** Stop position of an active recording. */
 const ACTIVE = -1;
@@ -57,9 +57,9 @@ export interface FollowOptions {
    * recording that has stopped may be extended.
    */
   readonly end?: number | 'stopped' | undefined;
-  /** The start time that the recording must have. By default it is the one that it has at first. */
+  /** The start time that the recording must have. By default it is the start time that the follower sees first. */
   readonly startTimestamp?: number | undefined;
-  /** Says how to go on if the recording does not have what is to be read next. */
+  /** Text for errors, which tells the user how to go on if the recording does not have the next message. */
   readonly advice?: string | undefined;
 }
 
@@ -68,7 +68,7 @@ export interface FollowListener {
   /**
    * From now on messages come from the live stream.
    *
-   * @param joinDifference how far it was ahead of the replay, in bytes.
+   * @param joinDifference how far the live stream was ahead of the replay, in bytes.
    */
   onLiveJoined?(joinDifference: number): void;
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
@@ -95,10 +95,10 @@ export class RecordingFollower {
   #joinDifference = 0;
   #futileReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
-  /** The position of the last replay. An incomplete message may lie between `#stream.position` and this. */
+  /** The position that the last replay reached. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
   #startTimestamp: number | undefined;
-  /** The recording as it was when it last had the messages of the fingerprint. */
+  /** The session and the recording's descriptor at the last time when the recording matched the fingerprint. */
   #checked: { readonly session: ArchiveSession; readonly descriptor: RecordingDescriptor } | undefined;
 
   /** @param stream receives the images, and keeps the read position. */
@@ -111,7 +111,7 @@ export class RecordingFollower {
   }
 
   /**
-   * The task. It ends at the `end` of the options. `return()` releases everything.
+   * The task that follows the recording. It ends at the option `end`. Calling its `return()` releases all resources.
    *
    * @throws FollowError if reading can't continue without a gap.
    */
@@ -201,7 +201,11 @@ export class RecordingFollower {
     return descriptor;
   }
 
-  /** Decides whether a replay must check the fingerprint. @throws FollowError if the descriptor already refutes it. */
+  /**
+   * Decides whether the next replay must check the fingerprint.
+   *
+   * @throws FollowError if the descriptor alone shows that the recording was rewritten.
+   */
   #checkFingerprint(session: ArchiveSession, descriptor: RecordingDescriptor): void {
     const { startTimestamp, stopPosition } = descriptor;
     this.#startTimestamp ??= startTimestamp;
@@ -213,7 +217,7 @@ export class RecordingFollower {
       throw this.#recordingRewritten(`stopPosition=${stopPosition}`);
     }
     const known = this.#checked?.descriptor;
-    // Other data can only come with another publication, or with another run of the archive.
+    // The recorded data can have changed only if another publication was recorded, or if the archive has restarted.
     const isUnchanged =
       this.#checked?.session === session &&
       known?.sessionId === descriptor.sessionId &&
@@ -273,7 +277,10 @@ export class RecordingFollower {
     return replay;
   }
 
-  /** Reads the recording until it ends, or until the live stream can be joined; then reads that. */
+  /**
+   * Reads the recording until it ends, or until the live stream can be joined. In that case, goes on to read the live
+   * stream.
+   */
   *#replay(session: ArchiveSession, descriptor: RecordingDescriptor): Task<void, FollowState> {
     const { position, fingerprint } = this.#stream;
     const recorded = new RecordedPosition(session, this.#options.recordingId);
@@ -328,13 +335,17 @@ export class RecordingFollower {
     }
   }
 
-  /** The image of an archive that has restarted stays open until it times out, so a new session ends the replay too. */
+  /**
+   * Whether a replay has ended. A new control session ends the replay too, because after a restart of the archive the
+   * old image stays open until it times out.
+   */
   #isOver({ image }: Replay, session: ArchiveSession): boolean {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }
 
   /**
-   * A replay may fail because the application was slow.
+   * Counts the replays that fail without delivering a message. A failure alone is not final, because a replay may fail
+   * just because the application was slow.
    *
    * @throws the failure if replays keep failing before their first message.
    */
@@ -362,7 +373,7 @@ export class RecordingFollower {
     this.#stream.live = image;
   }
 
-  /** At the end of the recording: waits for a live stream that continues it, and reads that. */
+  /** Used at the end of the recording. Waits for a live stream that continues the recording, and reads that stream. */
   *#awaitLive(session: ArchiveSession, descriptor: RecordingDescriptor, channel: LiveChannel): Task<void, FollowState> {
     const live = this.#addLiveStream(channel);
     const deadlineNs = this.#nowNs + this.#client.config.settings.messageTimeoutNs;
@@ -396,7 +407,7 @@ export class RecordingFollower {
     const details = `position=${position} livePosition=${livePosition}`;
     if (livePosition < position) {
       const problem = `the live stream is behind the end of the recording: ${details}`;
-      yield* this.#describeRecording(session); // a truncation has a reason of its own
+      yield* this.#describeRecording(session); // throws a more specific error if the recording was truncated
       if (this.#checked === undefined) {
         return;
       }
@@ -441,8 +452,9 @@ class LiveStream {
   }
 
   /**
-   * The image of the publication that was recorded. Positions of another publication mean nothing for the recording: it
-   * is recognised by its initial term id, which is random, and kept when a publication continues a recording.
+   * Finds the image of the publication that was recorded. An image of another publication is useless, because its
+   * positions are unrelated to the recording. The right image is recognised by its initial term id. That id is random,
+   * and is kept when a publication continues a recording.
    *
    * @throws RegistrationError if the media driver refuses the channel.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a recording and then the live stream that it is a recording of, without a gap. If the live stream is lost, it
- * continues in the recording and joins the live stream again. It works only while it is polled, and never waits.
- * Applications that run in the event loop use `ArchiveClient.replay` instead.
+ * Reads a recording and then continues with its live stream, without a gap. If the live stream is lost, the
+ * subscription returns to the recording and later joins the live stream again. It works only while it is polled, and
+ * never waits. Applications that run in the event loop use `ArchiveClient.replay` instead.
  *
  * @source aeron-archive/PersistentSubscription
  */
@@ -55,7 +55,7 @@ export class PersistentSubscription {
     const { listener = {}, startPosition = FROM_LIVE, liveChannel, liveStreamId, ...recording } = options;
     this.#aeron = aeron;
     this.#config = config;
-    // The live subscription belongs to this Aeron client, so the link must not replace it.
+    // The live subscription belongs to this Aeron client, so the link must not replace the client.
     this.#link = new ArchiveLink(
       aeron,
       { ...config, aeron },
@@ -246,7 +246,8 @@ export class PersistentSubscription {
   }
 }
 
-// Counters with the state of a PersistentSubscription. It starts to work before the media driver has added them.
+// A counter that shows the state of a PersistentSubscription. The subscription starts to work before the media driver
+// has added the counter, so the value is kept here until then.
 
 const NO_KEY = new Uint8Array(0);
 

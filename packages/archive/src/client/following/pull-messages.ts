@@ -9,12 +9,15 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
-/** A source has timers and promises that cause no wake-up. They are rare while messages arrive. */
+/**
+ * An idle loop polls its source after a pause that grows from this length, because the source's timers and promises
+ * don't wake the loop. Such timers and promises are rare while messages arrive.
+ */
 const FIRST_PAUSE_NS = 1_000_000;
 const LONGEST_PAUSE_NS = 20_000_000;
 
 export interface MessageSource {
-  /** Returns the next message, if there is one. The previous one then counts as processed. */
+  /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
   /** Fragments that the last `read` has taken. A long message needs several reads, and each of them is progress. */
   readonly fragmentsRead: number;
@@ -87,8 +90,8 @@ function nextTurn(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Promise<
   });
 }
 
-// Reads one whole message at a time. If an image is lost in the middle of a message, the next one is read from where it
-// begins.
+// Reads one whole message at a time. If an image is lost in the middle of a message, that message is read again from
+// its beginning in the next image.
 
 export class MessageStream extends SplicedStream {
   /** Fragments that the last `read` has taken. */
@@ -96,7 +99,11 @@ export class MessageStream extends SplicedStream {
   #image: Image | undefined;
   #reader: MessageReader | undefined;
 
-  /** @returns undefined if there is no message yet. A message that is no copy is valid until the next call. */
+  /**
+   * Reads the next message. Unless the message is a copy, it is valid only until the next call.
+   *
+   * @returns undefined if there is no message yet.
+   */
   read(mode: ReadMode): Message | undefined {
     const image = this.nextImage();
     if (image === undefined) {

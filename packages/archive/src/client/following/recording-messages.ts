@@ -7,12 +7,18 @@ import { type FollowListener, FROM_LIVE, type LiveChannel, RecordingFollower } f
 import { MessageStream, pullMessages } from './pull-messages.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
-/** Follows the control, response and event streams. */
+/**
+ * The default stream id of replays. It is the next round number after the ids of the control, response and event
+ * streams.
+ */
 export const DEFAULT_REPLAY_STREAM_ID = 40;
 /** Fragments to look at before other work of the event loop gets its turn. */
 export const FRAGMENT_LIMIT = 64;
 
-/** The channel and stream to which the archive replays. By default it is like the control channel, with a free port. */
+/**
+ * The channel and stream to which the archive replays. By default the channel is derived from the control response
+ * channel, with a free port.
+ */
 export interface ReplayAddress {
   readonly replayChannel?: string | undefined;
   readonly replayStreamId?: number | undefined;
@@ -21,8 +27,9 @@ export interface ReplayAddress {
 /** The range of a recording to read, and the way to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
-   * `start` (the default), `live` for the next message that is published, the end position of the last message that was
-   * read, or a point in time: see `getPositionAtTime`. A position is taken on trust; `consume` checks a stored one.
+   * Where to begin: `start` (the default), `live` for the next message that is published, the end position of the last
+   * message that was read, or a point in time (see `getPositionAtTime`). If you give a position, nothing checks that
+   * the recording still has the same data before it. `consume` does check that for its stored position.
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**

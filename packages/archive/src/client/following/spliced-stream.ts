@@ -46,7 +46,7 @@ export class SplicedStream {
 /** Presents whole messages to a handler. A message may begin in one image and end in the other. */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
-  /** The position at which the first read began. Later ones can begin within a message. */
+  /** The position at which the first read began. Later reads can begin in the middle of a message. */
   #firstPosition = -1;
   readonly #assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
     const hash = hashOfPayload(buffer, offset, length);

@@ -12,13 +12,13 @@ import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
-/** An archive answers `AwaitPositionRequest` within about a second, whatever has happened. */
+/** An archive answers `AwaitPositionRequest` within about a second, even if the position has not been reached. */
 const LONGEST_HOLD_MS = 1200;
-/** The pauses after answers that are not the wanted one double from the first length to the last. */
+/** The first pause before the archive is asked again after an unsatisfying answer. It doubles up to `MAX_PAUSE_MS`. */
 const FIRST_PAUSE_MS = 1;
 const MAX_PAUSE_MS = 50;
 
-/** A Java archive tells only the two positions. */
+/** An archive's answer about a position. A Java archive reports only `position` and `stopPosition`. */
 export type Confirmation = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
 
 export type Stage = 'recorded' | 'durable';
@@ -26,7 +26,7 @@ export type Stage = 'recorded' | 'durable';
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** The count in the first answer that this wait has got. */
+  /** The recording's `cutCount` in the first answer to this wait. If it changes, the recording was truncated. */
   cutCount: number | undefined;
   resolve(confirmation: Confirmation): void;
 }
@@ -51,7 +51,7 @@ export class AskedRecording {
   readonly #stage: Stage;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
-  /** The positions of the requests that are under way. Each is lower than those before it. */
+  /** The positions of the requests that are under way, oldest first. Each position is lower than the one before it. */
   readonly #asked: number[] = [];
   /** Ends the requests when nobody waits any more, so that they don't keep the process alive. */
   readonly #idle = new AbortController();
@@ -59,8 +59,8 @@ export class AskedRecording {
   #pauseMs = FIRST_PAUSE_MS;
 
   /**
-   * @param session in which the waits begin. Without one, they belong to the next.
-   * @param onIdle called when the last wait has ended. The object takes no wait after that.
+   * @param session the control session to which the waits belong. If it is undefined, they belong to the next session.
+   * @param onIdle called when the last wait has ended. The object must not be used for further waits after that.
    */
   constructor(
     client: ArchiveAccess,
@@ -79,7 +79,7 @@ export class AskedRecording {
     this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#endIfIdle() });
   }
 
-  /** @param options their signal must not have fired. */
+  /** Waits until the archive confirms a position. `options.signal` must not be aborted yet. */
   wait(position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
@@ -99,14 +99,20 @@ export class AskedRecording {
     }
   }
 
-  /** A request for a lower position is answered first anyway, and the next request follows it. */
+  /**
+   * Asks for a position, unless a request for the same or a lower position is under way. That request is answered first
+   * anyway, and its answer triggers the next request.
+   */
   #askFor(position: number): void {
     if (position < (this.#asked.at(-1) ?? Number.POSITIVE_INFINITY)) {
       void this.#ask(position);
     }
   }
 
-  /** An answer counts only for the waits that began before its request, because it may be older than the others. */
+  /**
+   * Sends one request, and settles waits with its answer. Only waits that began before the request are settled, because
+   * the answer may describe the recording as it was before the later waits began.
+   */
   async #ask(position: number): Promise<void> {
     const waiters = this.#waiters.all();
     const outcome = await this.#whileAsked(position, this.#query(position));
@@ -193,7 +199,8 @@ export class AskedRecording {
   }
 
   /**
-   * Our archive reports position 0 at once. One that does not know the request ignores it, and answers the next one.
+   * Finds out whether the archive supports `AwaitPositionRequest`. Our archive answers a request for position 0 at
+   * once. An archive that does not know the request ignores it, and answers the `ArchiveIdRequest` that follows.
    */
   async #probe(): Promise<boolean> {
     const client = this.#client;
@@ -215,7 +222,7 @@ export class AskedRecording {
   }
 }
 
-/** A whole number that a request can carry. No recording reaches the one for NaN. */
+/** Converts a position to a whole number that a request can carry. NaN becomes a position that is never reached. */
 function requestable(position: number): number {
   return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
 }
@@ -224,7 +231,7 @@ function requestable(position: number): number {
  * Repeats a query with growing pauses, until the archive gives the wanted answer.
  *
  * @param query gets the time that is left. It returns undefined if the answer is not the wanted one yet.
- * @param timeoutError made when `timeoutMs` is over. Without `timeoutMs` it never is.
+ * @param timeoutError creates the error for a timeout. Without `timeoutMs` there is no timeout.
  */
 export async function queryUntil<T>(
   { config }: ArchiveAccess,

@@ -30,9 +30,9 @@ export function* listDamage(session: ArchiveSession): Task<readonly RecordingDam
 }
 
 /**
- * Reads a recording from a frame to its end.
+ * Verifies a recording, from the frame at `fromPosition` to the end of the recording.
  *
- * @returns the first damage from there on, or a damaged end.
+ * @returns the first damage in that range, which may be a damaged end of the recording.
  * @throws ArchiveError UNKNOWN_RECORDING, INVALID_POSITION.
  */
 export function* verifyRecording(
@@ -61,13 +61,14 @@ export function* canVerify(session: ArchiveSession): Task<boolean> {
 }
 
 /**
- * An archive that does not know a request ignores it, and answers the next one.
+ * Sends a request that the archive may not know, followed by an `ArchiveIdRequest`. An archive ignores unknown
+ * requests, so if only the second request is answered, the archive does not know the first.
  *
  * @returns the number in the answer; undefined if the archive does not know the request.
  */
 function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
   if (session.archiveId === -1n) {
-    return undefined; // too old for the second request too
+    return undefined; // the archive is too old even for `ArchiveIdRequest`
   }
   const request = send();
   yield* answered(session.request('ArchiveIdRequest', {}));

@@ -6,7 +6,7 @@ import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
 const PAGE_LENGTH = 100;
 
-/** Lists in the order of the ids, which is that of the starts. The next page is requested only when it is needed. */
+/** Lists recordings by id, which is the order in which they started. Each page is requested only when it is needed. */
 export async function* listRecordings(
   client: ArchiveAccess,
   { fromRecordingId = 0, streamId, channel = '', sessionId, ...options }: RecordingFilter,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A position names a message only together with its publication. After a crash a recording may be resumed before that
- * position, which then gets other data. So a position is confirmed only while its publication was the last one
- * recorded.
+ * Remembers which publication this client last added to each recording. A position identifies a message only together
+ * with its publication: after a crash, another publication may resume the recording at an earlier position, and write
+ * other data. So a position is confirmed only if its publication is still the last one recorded.
  */
 import type { Publication } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
@@ -18,8 +18,9 @@ const MAX_COUNT = 1000;
 /** Options of a wait for a position. */
 export interface PositionWaitOptions extends ArchiveWaitOptions {
   /**
-   * The publication that returned the position. By default the last one that this client added to the recording.
-   * Without any, the position stands for what the recording has there when the wait begins, or gets there next.
+   * The publication that returned the position. By default it is the last publication that this client added to the
+   * recording. If there is none, the wait is for whatever data the recording has at that position when the wait begins,
+   * or gets there next.
    */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
@@ -84,7 +85,10 @@ export class OwnPublications {
     }
   }
 
-  /** A publication loses its connection when its recording fails. */
+  /**
+   * Whether a publication is known to have been recorded without interruption. A failed recording would show here,
+   * because its publication loses its connection.
+   */
   #isUninterrupted(recordingId: number, publication: PositionWaitOptions['publication']): boolean {
     const last = this.#last.get(recordingId);
     return (

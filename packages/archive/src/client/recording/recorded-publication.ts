@@ -36,7 +36,7 @@ export async function addRecordedPublication(
   options: ArchiveWaitOptions & { readonly recordingId?: number },
 ): Promise<RecordedPublication> {
   checkNotControlStream(client.config, channel, streamId);
-  // Until there is a session, the media driver may be gone, too.
+  // Wait for a session before adding the publication, because without a session the media driver may be gone, too.
   checkReachable(await client.awaitSession(options), channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(channel), streamId);
   try {
@@ -52,7 +52,10 @@ export async function addRecordedPublication(
   }
 }
 
-/** An archive before protocol 1.12 does not show which media driver it uses. */
+/**
+ * Rejects an IPC channel if the archive uses another media driver. Archives before protocol 1.12 are not checked,
+ * because they don't show which media driver they use.
+ */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = `the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
@@ -62,7 +65,9 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
   }
 }
 
-/** Over UDP, a publication takes messages also while nobody but the archive receives them. */
+/**
+ * Sets `ssc=true` on a UDP channel, so that the publication accepts messages even if the archive is its only reader.
+ */
 function withArchiveAsSubscriber(channel: string): string {
   const uri = ChannelUri.parse(channel);
   if (uri.isUdp && !uri.containsKey('ssc')) {
@@ -88,8 +93,8 @@ export async function extendRecording(
 }
 
 /**
- * An archive notices the crash of a publisher on another machine only after the image liveness timeout. That is as long
- * as the message timeout by default, so this waits longer.
+ * Waits until a recording has stopped. The wait is longer than the message timeout, because an archive notices the
+ * crash of a remote publisher only after the image liveness timeout, and by default the two timeouts are equal.
  */
 async function awaitStopped(
   client: ArchiveAccess,

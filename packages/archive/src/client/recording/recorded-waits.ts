@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The pending calls of `awaitRecorded` and `awaitDurable`. The former follow the counter of their recording if there is
- * one. All others ask the archive.
+ * The pending calls of `awaitRecorded` and `awaitDurable`. A call of `awaitRecorded` watches the position counter of
+ * its recording, if there is such a counter. All other calls ask the archive.
  */
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
@@ -14,7 +14,7 @@ import { AskedRecording, type Confirmation, notInTime, type Stage } from './awai
 import { RecordingPos } from './recording-pos.ts';
 
 export class RecordedWaits {
-  /** Whether somebody waits for a counter, as of the last call. */
+  /** Whether any wait is watching a counter. `wait` and `poll` update it. */
   isAwaited = false;
   readonly #client: ArchiveAccess;
   /** Keyed by recording id. All belong to `#session`. */
@@ -40,7 +40,7 @@ export class RecordedWaits {
       this.#session = this.#client.session;
     }
     const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
-    // NaN has no place in the order of the waiters.
+    // A position of NaN goes to the archive too, because it can't be sorted into the list of waiters.
     if (recording === undefined || !(position >= 0)) {
       return this.#ask(stage, recordingId, position, options);
     }

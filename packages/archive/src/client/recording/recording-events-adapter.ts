@@ -23,7 +23,7 @@ export interface RecordingEventsListener {
 
 /** Calls a listener for each event when it is polled. @source aeron-archive/RecordingEventsAdapter */
 export class RecordingEventsAdapter extends ControlStream {
-  /** @param subscription to `recordingEventsChannel` and `recordingEventsStreamId` of the archive. */
+  /** @param subscription a subscription to the archive's `recordingEventsChannel` and `recordingEventsStreamId`. */
   constructor(listener: RecordingEventsListener, subscription: Subscription, fragmentLimit?: number) {
     super(
       subscription,

@@ -30,7 +30,10 @@ export interface StartedRecording {
   readonly position: number;
 }
 
-/** @returns the recording as soon as there is a publisher. If that fails, the archive stops listening for one. */
+/**
+ * Starts a recording, and resolves as soon as it has a publisher. If that fails, the archive is told to stop listening
+ * for a publisher.
+ */
 export async function startRecording(
   client: ArchiveAccess,
   target: RecordTarget,
@@ -79,7 +82,7 @@ export async function startRecording(
     await client.tryStopRecording(subscriptionId).catch(config.errorHandler);
     throw error;
   } finally {
-    client.session?.abandon(request); // from now on the client emits a failure of the recording
+    client.session?.abandon(request); // from now on, the client emits a failure of the recording as an event
   }
 }
 
@@ -94,7 +97,10 @@ function requestRecording(
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
 }
 
-/** The archive spies on a publication of its own media driver, and receives any other one at the channel's endpoint. */
+/**
+ * Chooses the source location for a publication of this client. With LOCAL, the archive reads the publication from its
+ * own media driver. With REMOTE, it receives the publication at the channel's endpoint.
+ */
 function ownLocation(session: ArchiveSession, channel: string): SourceLocationName {
   return session.sharesDriver || !ChannelUri.parse(channel).isUdp ? 'LOCAL' : 'REMOTE';
 }

@@ -39,7 +39,8 @@ export interface ReplayTarget {
 }
 
 /**
- * The task that opens a replay. It ends when the image is there. If it is ended before, it closes everything.
+ * The task that opens a replay. It ends when the replay's image is available. If the caller ends the task earlier, the
+ * task closes everything that it has opened.
  *
  * @throws ArchiveError if the archive refuses; RegistrationError; AeronError TIMEOUT if the replay does not arrive.
  */
@@ -96,7 +97,7 @@ class ReplayOpening {
     }
   }
 
-  /** A lost image must not rejoin after a gap. */
+  /** Adds the subscription for the replay. It sets `rejoin=false`, because a lost image would rejoin with a gap. */
   *#subscribe(uri: ChannelUri): Task<Subscription, OpenReplayStep> {
     const { aeron, config } = this.#session;
     uri.put('rejoin', 'false');
@@ -177,13 +178,13 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
   return Number(BigInt.asIntN(32, relevantIdExact));
 }
 
-// A stream of its own for the request of a replay over a response channel.
+// A replay over a response channel is requested on a request stream of its own.
 
 /**
- * Opens the stream. The archive identifies the subscription by the stream on which the replay request arrives.
+ * Opens that request stream. The archive identifies the subscription by the stream on which the replay request arrives.
  *
- * @param subscription that will receive the replay.
- * @param step name of the wait.
+ * @param subscription the subscription that will receive the replay.
+ * @param step the name of the step that the task yields while it waits.
  */
 export function* openRequestStream<Step extends string>(
   { aeron, config, controlSessionId }: ArchiveSession,

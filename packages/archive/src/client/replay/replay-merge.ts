@@ -20,12 +20,12 @@ import { stopReplay } from './replay.ts';
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
 /** The live stream is added when the replay lags by at most this many bytes, or by at most a quarter of a term. */
 const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
-/** Replay and live stream. */
+/** An image has this many active transports when both the replay and the live stream arrive. */
 const MERGED_TRANSPORT_COUNT = 2;
 
 /** The recording to replay, and its live stream. */
 export interface ReplayMergeOptions {
-  /** Has `control-mode=manual` and no destinations. */
+  /** The subscription that receives both streams. It must have `control-mode=manual` and no destinations. */
   readonly subscription: Subscription;
   readonly session: ArchiveSession;
   /** Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`. */
@@ -37,14 +37,14 @@ export interface ReplayMergeOptions {
   readonly recordingId: number;
   /** First position to read. */
   readonly startPosition: number;
-  /** Most bytes that the archive reads at once. By default its own setting. */
+  /** The most bytes that the archive reads at once. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
   /** The merge fails if it makes no progress for so long. Default 5000. */
   readonly mergeProgressTimeoutMs?: number | undefined;
 }
 
 /**
- * Replays a recording until it meets the live stream, and then continues with that.
+ * Replays a recording until it catches up with the live stream, and then continues with the live stream.
  *
  * @source aeron-archive/ReplayMerge
  */
@@ -85,7 +85,7 @@ export class ReplayMerge {
     return this.state === 'MERGED';
   }
 
-  /** Whether it cannot reach the live stream any more. Close it then. */
+  /** Whether the merge can no longer reach the live stream. Close the merge in that case. */
   get hasFailed(): boolean {
     return this.state === 'FAILED';
   }
@@ -243,8 +243,8 @@ export class ReplayMerge {
   }
 
   /**
-   * Adds the live stream as soon as the image is near the end of the recording. Once both arrive, the replay is needed
-   * only up to the position that the recording has then: all that follows comes from the live stream.
+   * Adds the live stream as soon as the image is near the end of the recording. Once both streams arrive, the replay is
+   * needed only up to the position recorded at that moment. Everything after it comes from the live stream.
    */
   #attemptLiveJoin(): void {
     const image = this.#image;
@@ -315,13 +315,13 @@ function checkChannels(options: ReplayMergeOptions): void {
  * @source aeron-archive/ReplayMerge
  */
 const MERGE_STATES = {
-  /** The replay destination has a free port, which is not known yet. */
+  /** Waiting to learn which free port the replay destination has been bound to. */
   RESOLVE_REPLAY_PORT: ['GET_RECORDING_POSITION', 'FAILED', 'CLOSED'],
   /** Asking for the recorded position. */
   GET_RECORDING_POSITION: ['REPLAY', 'FAILED', 'CLOSED'],
   /** Asking for the replay. */
   REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],
-  /** Reading the replay up to the position that the recording had when it was last asked for. */
+  /** Reading the replay up to the recorded position that the archive last reported. */
   CATCHUP: ['ATTEMPT_LIVE_JOIN', 'MERGED', 'FAILED', 'CLOSED'],
   /** Asking for the recorded position again, and adding or using the live stream if the replay is near it. */
   ATTEMPT_LIVE_JOIN: ['CATCHUP', 'FAILED', 'CLOSED'],

@@ -29,7 +29,7 @@ export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** The mark follows all fields of Java Aeron. */
+/** The offset of our lock mark. It lies behind all fields that Java Aeron has, so Java Aeron ignores it. */
 const LOCK_MARK_OFFSET = 120;
 
 /** Releases before 1.48 of Java Aeron have no message header. */
@@ -38,7 +38,12 @@ export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.h
 
 type Notices = Pick<MarkFileOptions, 'notice' | 'signal'>;
 
-/** @param isOwnVersion whether other files show that the directory has our version. Then another one here is damage. */
+/**
+ * The options for opening the archive's mark file.
+ *
+ * @param isOwnVersion whether other files show that the directory has our version. If so, a different version in the
+ * mark file counts as damage, not as an incompatible directory.
+ */
 export function markFileOptions(config: ArchiveConfig, notices: Notices, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;
   return {

@@ -44,6 +44,6 @@ export interface ConductorDependencies {
   readonly nextSessionId: () => number;
   /** Receives errors that can't be reported to a client, and those that operators must know about. */
   readonly onError: ErrorHandler;
-  /** The same for errors that a client can cause at will. */
+  /** Like `onError`, but for errors that a client can cause at will. The warnings of each client are limited. */
   readonly warn: PeerWarner;
 }

@@ -19,11 +19,17 @@ interface DurabilityDependencies {
 
 export class Durability {
   readonly #dependencies: DurabilityDependencies;
-  /** See `SyncedRecording`; by recording id. */
+  /** The revision of each recording, which counts its truncations. See `SyncedRecording`. */
   readonly #revisions = new Map<number, number>();
-  /** Recordings whose sync has failed. Another one could succeed although the operating system has dropped the data. */
+  /**
+   * Recordings whose sync has failed. They are not simply synced again, because a second sync could succeed although
+   * the operating system has dropped the data.
+   */
   readonly #failed = new Set<number>();
-  /** The last answers. They hold while a change of the catalog entry is not durable yet. */
+  /**
+   * The position that `poll` has last returned for each recording. It remains the answer while a change of the catalog
+   * entry is not durable yet.
+   */
   readonly #confirmed = new Map<number, number>();
 
   constructor(dependencies: DurabilityDependencies) {
@@ -56,7 +62,8 @@ export class Durability {
   }
 
   /**
-   * Returns the position up to which data and catalog entry are durable. It starts the sync of the entry.
+   * Returns the position up to which both the data and the catalog entry are durable. It starts a sync of the catalog
+   * entry if one is needed.
    *
    * @throws ArchiveError if the wanted position can't become durable.
    */
@@ -87,7 +94,7 @@ export class Durability {
     }
   }
 
-  /** The catalog remembers it for the next start. */
+  /** Notes that a sync of the recording has failed, also in the catalog, so that the next start knows about it. */
   onSyncFailed(recordingId: number): void {
     const { catalog } = this.#dependencies;
     this.#failed.add(recordingId);
@@ -106,7 +113,12 @@ export class Durability {
     this.#failed.delete(recordingId);
   }
 
-  /** Nothing is appended to data that may never reach the disk. @throws as `makeDurable`. */
+  /**
+   * Makes a recording durable before it is extended, if one of its syncs has failed. Otherwise new data would follow
+   * data that may never reach the disk.
+   *
+   * @throws as `makeDurable`.
+   */
   prepareExtension(recording: RecordingDescriptor): void {
     if (this.#failed.has(recording.recordingId)) {
       this.makeDurable(recording);

@@ -66,7 +66,7 @@ export function checkFiles({ renames }: PendingMigration, { files, directory }: 
   }
 }
 
-/** Does what was planned, or the rest of it. */
+/** Carries out a planned migration. It skips files that are already renamed, so it can finish an interrupted one. */
 export function applyMigration(
   { renames, recordings }: PendingMigration,
   { store, catalog }: MigrationDependencies,

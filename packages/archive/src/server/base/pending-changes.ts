@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed
- * meanwhile, it finishes them when it starts again. Another archive may have used the directory since.
+ * Keeps a file that lists the unfinished changes that affect several segment files. If the archive is killed during
+ * such a change, it finishes the change at its next start. Another archive may have used the directory in between.
  */
 import {
   decodeVersionedJson,
@@ -55,7 +55,7 @@ export class PendingChanges {
   readonly #store: SegmentStore;
   readonly #path: string;
   readonly #changes = new Set<PendingChange>();
-  /** Counts the changes of the list, and tells which of them the file has. */
+  /** `#version` counts the changes of the list. `#storedVersion` is the version that the file holds. */
   #version = 0;
   #storedVersion = 0;
   #writing: BackgroundWrite | undefined;
@@ -66,8 +66,8 @@ export class PendingChanges {
   }
 
   /**
-   * The change is on disk when this returns. If it throws, the change is forgotten: its client is told that it has
-   * failed.
+   * Adds a change to the list, which is on disk when this returns. If the write throws, the change is forgotten,
+   * because its client is told that it has failed.
    */
   add(change: PendingChange): void {
     this.#changes.add(change);
@@ -102,7 +102,7 @@ export class PendingChanges {
     yield* this.#writeInBackground();
   }
 
-  /** Finishes the changes of an archive that was killed. One that fails does not keep this archive from starting. */
+  /** Finishes the changes of an archive that was killed. A change that fails does not prevent the start. */
   finish(catalog: Catalog, notice: (text: string) => void): void {
     const store = this.#store;
     for (const change of this.#read(notice)) {
@@ -120,7 +120,11 @@ export class PendingChanges {
     this.#write();
   }
 
-  /** @param notice told if the file can't be read. Its changes are lost then. */
+  /**
+   * Reads the list from the file.
+   *
+   * @param notice is called if the file can't be read. The changes in the file are lost in that case.
+   */
   #read(notice: (text: string) => void): readonly PendingChange[] {
     const { files } = this.#store;
     if (files.kind(this.#path) !== 'file') {
@@ -142,7 +146,7 @@ export class PendingChanges {
     }
   }
 
-  /** It replaces a write in the background, which has an older list. */
+  /** Writes the list at once. It abandons any write in the background, because that write has an older list. */
   #write(): void {
     const { files } = this.#store;
     const wasWriting = this.#writing !== undefined;
@@ -159,7 +163,7 @@ export class PendingChanges {
     this.#storedVersion = this.#version;
   }
 
-  /** Ends when the file has the present list, or a later one. All tasks that wait advance the same write. */
+  /** Ends when the file has the present list, or a later one. All waiting tasks share one background write. */
   *#writeInBackground(): Task<void> {
     const version = ++this.#version;
     while (this.#storedVersion < version) {
@@ -172,7 +176,7 @@ export class PendingChanges {
 
   #advance(): void {
     if (this.#changes.size === 0) {
-      this.#write(); // it only deletes
+      this.#write(); // with an empty list, this only deletes the file
       return;
     }
     const writing = this.#writing ?? {
@@ -242,7 +246,7 @@ function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigrat
   );
 }
 
-/** Segments and time indexes. No name may lead out of the archive directory. */
+/** Matches the names of segments and time indexes. No such name can lead out of the archive directory. */
 const FILE_NAMES = /^\d+(-\d+\.rec(\.del)?|\.time)$/;
 
 function isNames(value: unknown): value is readonly string[] {

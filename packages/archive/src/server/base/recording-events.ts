@@ -18,11 +18,11 @@ import type { Session } from './sessions.ts';
 /** Room for three texts as long as a channel URI may be. */
 const BUFFER_LENGTH = 16 * 1024;
 /**
- * A subscriber that reads nothing at all loses the events that do not fit this memory. That is about 10,000 ordinary
- * ones.
+ * The most memory for queued events, enough for about 10,000 ordinary events. If a subscriber reads nothing at all, the
+ * events beyond this limit are lost.
  */
 const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
-/** What an event takes besides its bytes. */
+/** The memory that a queued event takes in addition to its bytes. */
 const EVENT_LENGTH = 256;
 
 const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);

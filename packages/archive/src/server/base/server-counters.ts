@@ -31,7 +31,7 @@ export interface ServerCounters {
   };
 }
 
-/** Adds all of them at once. */
+/** Adds all counters of the archive at the same time. */
 export async function addServerCounters(
   aeron: Aeron,
   archiveId: bigint,

@@ -8,7 +8,10 @@ export interface Session {
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and forgotten. */
   readonly isDone: boolean;
-  /** Whether all its work either wakes the conductor or can wait for 100 ms. Default: false. */
+  /**
+   * Whether the conductor may sleep, because any work of this session either wakes the conductor or can wait for 100
+   * ms. Default: false.
+   */
   readonly isDormant?: boolean;
   /** Reports the failure to the client that waits for the session. `close` follows. */
   fail?(error: Error): void;
@@ -17,7 +20,7 @@ export interface Session {
 }
 
 export class Sessions {
-  /** The job that runs them, once the conductor exists. */
+  /** The job that runs the sessions. It is set once the conductor exists. */
   job: Job | undefined;
   readonly #sessions: Session[] = [];
   readonly #onError: ErrorHandler;
@@ -72,7 +75,11 @@ export class Sessions {
     }
   }
 
-  /** @throws AgentTerminationError: it ends the whole archive. */
+  /**
+   * Reports an error of a session.
+   *
+   * @throws AgentTerminationError, which is passed on because it must end the whole archive.
+   */
   #report(thrown: unknown): void {
     if (isAeronError(thrown, 'TERMINATED')) {
       throw thrown;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The agents beside the conductor, and the queues between them. They run in its thread or in threads of their own. */
+/**
+ * Creates the recorder and the replayer, and their queues to and from the conductor. The two agents run in the
+ * conductor's thread or in threads of their own.
+ */
 
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
 import {
@@ -89,7 +92,10 @@ export function createSharedAgent(
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
-/** The queues between threads. A command wakes its receiver, by the wait queue of a counter that this agent owns. */
+/**
+ * Creates the queues between the threads. Sending an item wakes the receiving agent, through the wait queue of a
+ * counter that the receiving agent owns.
+ */
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],

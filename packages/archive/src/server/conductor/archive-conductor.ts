@@ -29,7 +29,10 @@ const REPLIES_PER_CYCLE = 100;
 export class ArchiveConductor implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  /** Whether its last visit found no work, so that a recorder may keep the thread that they own together. */
+  /**
+   * Whether the conductor's last visit found no work. A recorder that shares the conductor's dedicated thread may then
+   * keep that thread for longer.
+   */
   isIdle = false;
   readonly #job: Job;
   readonly #archive: ServerOperations;
@@ -75,10 +78,13 @@ export class ArchiveConductor implements Agent {
     return this.schedule.doWork();
   }
 
-  /** Recorder and replayer close first, so they have reported where their recordings and replays ended. */
+  /**
+   * Takes the last replies and closes all sessions. Recorder and replayer have closed before, so their replies say
+   * where the recordings and replays ended.
+   */
   onClose(): void {
     while (this.#takeReplies() > 0) {
-      // more than one cycle takes
+      // there may be more replies than one call takes
     }
     this.#archive.dependencies.sessions.closeAll();
   }
@@ -90,7 +96,8 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
+    // Announce at every visit instead of in `#onTick`, because the thread may park for long before the next tick.
+    this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;
     if (sessions.areDormant) {
       this.#job.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);

@@ -46,20 +46,24 @@ type RequestHandler = (message: SbeFlyweight, archive: ServerOperations, request
 const FRAGMENTS_PER_POLL = 10;
 /** Result of a request that only succeeds or fails. */
 const NO_RESULT = 0;
-/** A client needs one session. It gets more if it repeats its connect request, or tries to exhaust the archive. */
+/**
+ * The most sessions that one request image may open. A client needs just one. It opens more if it repeats its connect
+ * request, or if it tries to exhaust the archive.
+ */
 const MAX_SESSIONS_PER_IMAGE = 10;
-/** So many sessions beyond a limit may exist to tell their clients about it. */
+/** A client that is over a session limit gets a session just to be told so. A peer may have this many such sessions. */
 const REFUSED_SESSIONS_MAX = 16;
 
 /**
- * Listings and replications keep the texts of their requests. This length fits the four longest channels, and
- * credentials.
+ * The length of a request is limited, because listings and replications keep the texts of their requests in memory. The
+ * limit leaves room for four channels of maximum length, and for credentials.
  */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**
- * A policy that was written for Java Aeron does not know our requests. They must not bypass it, and it must not stop
- * a cluster.
+ * Maps requests that Java Aeron lacks to the actions that the authorisation service must allow for them. A policy that
+ * was written for Java Aeron does not know these requests. They must not bypass such a policy, and the policy must not
+ * block the requests that a cluster needs.
  */
 const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [MESSAGES.RetentionRequest.templateId, RETENTION_ACTIONS],
@@ -74,7 +78,8 @@ const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
 ]);
 
 /**
- * A client sends these just before it closes. They are served even if the end of its response channel is seen first.
+ * The requests that stop something, which a client sends just before it closes. They are served even if the archive has
+ * already seen the client's response channel close.
  */
 const STOP_REQUESTS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
@@ -100,10 +105,13 @@ export class ControlSessions {
   readonly #router: SbeRouter<Messages, Image, ControlledAction>;
   readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
   readonly #quotas: PeerQuotas;
-  /** Sessions that only carry a refusal. They take no place, or a client that tries again would lock itself out. */
+  /**
+   * Counts the sessions that exist only to deliver a refusal. They don't count towards the normal session limit,
+   * because otherwise a client that retries would lock itself out.
+   */
   readonly #refused: PeerQuotas;
 
-  /** @param subscriptions that clients send their requests to. */
+  /** @param subscriptions the subscriptions to which clients send their requests. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
     this.#archive = archive;
     this.#hasKeys = hasTransportSecurity(archive.dependencies.aeron.countersReader);
@@ -145,8 +153,8 @@ export class ControlSessions {
   }
 
   /**
-   * Tells all clients about a change of the disk space. Repeats it for those that were not connected yet, or had no
-   * room.
+   * Tells all clients about a change of the disk space. The event is repeated regularly, for clients that were not
+   * connected yet or had no room for it.
    */
   announceStorageSpace(nowNs: number): void {
     const { recordings, dependencies } = this.#archive;
@@ -187,7 +195,10 @@ export class ControlSessions {
     }
   }
 
-  /** Each request of ours begins as a keep-alive does, so one of a newer release can be answered. */
+  /**
+   * Handles a message that this release does not know. All our requests begin with the same fields as a keep-alive, so
+   * a request of a newer release can be read as one, and be answered with an error.
+   */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessage(ARCHIVE_SCHEMA, buffer, offset, length);
     if (error === undefined) {
@@ -239,7 +250,8 @@ export class ControlSessions {
     } catch (error) {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
-        this.#archive.dependencies.warn(image.identity, () => toError(error)); // a failure, and not a refusal by a rule
+        // Log this error, because something has failed. A mere refusal of the request is not logged here.
+        this.#archive.dependencies.warn(image.identity, () => toError(error));
       } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
         const details = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
         const warning = () => new AeronError('ARCHIVE', `unauthorised archive ${details}`, { category: 'WARN' });

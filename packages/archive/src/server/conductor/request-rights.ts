@@ -10,17 +10,19 @@ import { knownRecording } from '../rules/recording-rules.ts';
 import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';
 
 /**
- * - `session`: it concerns only the session of the client.
- * - `selects`: its operation leaves out what the client may not read, change or stop.
- * - `read`, `change`: that right to each recording that it names.
- * - `record`: the client may own recordings.
+ * What a request requires of the client:
+ *
+ * - `session`: nothing, because the request concerns only the client's own session.
+ * - `selects`: nothing here. The operation itself leaves out what the client may not read, change or stop.
+ * - `read`, `change`: that right to each recording that the request names.
+ * - `record`: the right to own recordings.
  * - `readsAll`, `unlimited`, `local`: see `Rights`.
- * - `readsFiles`: as `readsAll`. No grant gives it.
+ * - `readsFiles`: the same as `readsAll`. No grant gives this right.
  */
 type Need = 'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'readsFiles' | 'unlimited' | 'local';
 
 const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
-/** Retention deletes, so a policy that forbids purging forbids it too. */
+/** The actions that a retention request needs. Retention deletes, so a policy that forbids purging forbids it too. */
 export const RETENTION_ACTIONS: readonly number[] = [RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest].map(
   ({ templateId }) => templateId,
 );
@@ -93,7 +95,10 @@ export interface NamingFields {
   readonly srcControlChannel?: string;
 }
 
-/** The source of a replication is a recording of another archive. */
+/**
+ * The ids of this archive's recordings that a request names. The source of a replication is left out, because it is a
+ * recording of another archive.
+ */
 function namedIds({
   recordingId,
   srcRecordingId,
@@ -132,7 +137,9 @@ export function checkRights(need: Need, message: NamingFields, rights: Rights, c
   }
 }
 
-/** One subject for each recording that the request names, and at least one. */
+/**
+ * The subjects to ask the authorisation service about: one for each recording that the request names, and at least one.
+ */
 export function subjectsOf(message: NamingFields, catalog: Catalog): AuthorisationSubject[] {
   const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
   const streamId = message.applyStreamId === false ? undefined : message.streamId;

@@ -40,7 +40,7 @@ type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 /** Result of a request that is answered when its work is done, or never. */
 export const ANSWERED_LATER = Symbol('answered later');
 
-/** The message is valid during the call only. */
+/** Serves one kind of request. The message is valid only during the call. */
 type RequestHandler<Message, Result> = (message: Message, archive: ServerOperations, request: ControlRequest) => Result;
 
 type RequestTable = {
@@ -51,7 +51,7 @@ type RequestTable = {
 
 export type RequestName = keyof typeof REQUESTS;
 
-/** request-rights.ts says what each row needs. */
+/** The handler of each request. request-rights.ts says which rights each request needs. */
 export const REQUESTS = {
   KeepAliveRequest: answeredLater(() => undefined),
   ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
@@ -209,7 +209,10 @@ function requestedRecording(
   return { channel, streamId, isLocal: sourceLocation === SourceLocation.LOCAL, isAutoStop: false };
 }
 
-/** A request with a token asks for a replay on the response channel of the publication that it came from. */
+/**
+ * Reads the parameters of a replay request. If the request has a token, the replay goes to the response channel of the
+ * publication that sent the request.
+ */
 function requestedReplay(
   message: ReplayRequestFlyweight | BoundedReplayRequestFlyweight,
   { image }: ControlRequest,
@@ -226,7 +229,7 @@ function requestedReplay(
   return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
 }
 
-/** Requests of older clients have fewer fields. */
+/** Reads the replication request of an older client. The fields that such a request lacks get their defaults. */
 function requestedReplication(
   message: ReplicateRequestFlyweight | TaggedReplicateRequestFlyweight,
 ): RequestedReplication {

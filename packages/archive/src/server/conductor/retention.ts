@@ -32,13 +32,13 @@ interface RetentionRules extends RetentionLimits {
   /** Undefined: all streams. */
   readonly streamIds: readonly number[] | undefined;
   readonly isDryRun: boolean;
-  /** Left out: all recordings. The others do not count towards the limits either. */
+  /** Selects the recordings that may be deleted; by default all. Other recordings don't count towards the limits. */
   readonly mayDelete?: (recording: RecordingDescriptor) => boolean;
 }
 
 interface RetentionOutcome extends RetentionCut {
   readonly isDeleted: boolean;
-  /** The reason why the archive could not delete it. */
+  /** The reason why the archive could not delete the data. */
   readonly problem?: string;
 }
 
@@ -75,7 +75,10 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   }
 }
 
-/** Ends when the catalog is on the disk. The errors of the files that are deleted after that go to the operator. */
+/**
+ * Deletes the data of one cut. It ends when the changed catalog is on the disk. The files are deleted after that, and
+ * errors in deleting them are reported to the operator.
+ */
 function* carryOut({ segments }: ServerOperations, cut: RetentionCut): Generator<typeof WAITING, RetentionOutcome> {
   let outcome: RetentionOutcome | undefined;
   const client: PurgeClient = {
@@ -118,7 +121,7 @@ export class Retention implements Session {
   #nextNs: number | undefined;
   #pass: RetentionPass | undefined;
 
-  /** @param notice called for each deletion, and for each one that has to wait. */
+  /** @param notice called for each deletion, and for each deletion that has to be postponed. */
   constructor(archive: ServerOperations, notice: (text: string) => void) {
     this.#archive = archive;
     this.#notice = notice;
@@ -149,7 +152,8 @@ export class Retention implements Session {
       }
       this.#nameSlowStreams();
     } catch (error) {
-      this.#archive.dependencies.onError(toError(error)); // it ends the pass, not the retention
+      // an error ends only this pass, and the next pass runs as usual
+      this.#archive.dependencies.onError(toError(error));
     }
     this.#pass = undefined;
     this.#nextNs = nowNs + retentionIntervalNs;
@@ -160,7 +164,10 @@ export class Retention implements Session {
     this.#pass = undefined;
   }
 
-  /** The last segment of an active recording can't be deleted, so its data can outlive the age limit. See ADR 243. */
+  /**
+   * Tells the operator about active recordings that have data older than the age limit. This happens to slow streams,
+   * because the last segment of an active recording can't be deleted. See ADR 243.
+   */
   #nameSlowStreams(): void {
     const { config, catalog, store, platform } = this.#archive.dependencies;
     const { maxAgeMs, streamIds } = rulesOf(config);
@@ -237,7 +244,10 @@ export function startRetention(
   archive.dependencies.sessions.add(new RequestedRetention(request, pass));
 }
 
-/** Deletes nothing further while a result is not sent, or once the client has gone. */
+/**
+ * Runs the retention pass that a client has requested. It pauses while a result is waiting to be sent, and stops once
+ * the client has gone.
+ */
 class RequestedRetention implements Session {
   readonly #request: ControlRequest;
   readonly #pass: RetentionPass;

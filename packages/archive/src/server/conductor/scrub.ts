@@ -14,7 +14,7 @@ const RECORDING_COST = 16 * 1024;
 export class Scrub implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
-  /** Yields the bytes that it has read. */
+  /** The current pass over the recordings. Each step yields the number of bytes that it has read. */
   #pass: Generator<number, void> | undefined;
   #nextStepNs: number;
   /** Bytes that may still be read in this second. */
@@ -69,7 +69,10 @@ export class Scrub implements Session {
     }
   }
 
-  /** Ends where the recording ended at first, since it may grow faster than it is read. */
+  /**
+   * Verifies one recording, up to the end that it has when this call begins. The recording may grow faster than it is
+   * read, so following its end might never finish.
+   */
   *#scrubRecording(recordingId: number): Generator<number, void> {
     const { dependencies, integrity, recordings } = this.#archive;
     const { catalog } = dependencies;

@@ -135,7 +135,12 @@ export class Segments {
     this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition });
   }
 
-  /** Deletes the files of detached segments. @returns their number. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
+  /**
+   * Deletes the files of detached segments.
+   *
+   * @returns the number of files.
+   * @throws ArchiveError UNKNOWN_RECORDING, GENERIC.
+   */
   deleteDetached(request: ControlRequest, recordingId: number): number {
     const recording = knownRecording(this.#dependencies.catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
@@ -163,7 +168,12 @@ export class Segments {
     });
   }
 
-  /** Adds detached segments to the start of a recording again. @returns their number. @throws ArchiveError. */
+  /**
+   * Adds detached segments to the start of a recording again.
+   *
+   * @returns the number of attached segments.
+   * @throws ArchiveError.
+   */
   attach(recordingId: number): number {
     const { catalog, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
@@ -211,7 +221,10 @@ export class Segments {
     return migration.renames.length;
   }
 
-  /** Clearing syncs the file, so its failure concerns the data before the position too. */
+  /**
+   * Clears a segment behind a position. This also syncs the file, so an error counts as a failed sync of the data
+   * before the position.
+   */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
       this.#dependencies.store.clearTail(recording, position);
@@ -221,7 +234,9 @@ export class Segments {
     }
   }
 
-  /** An error does not fail the request, since a later purge tries again. */
+  /**
+   * Compacts the catalog if that is worthwhile. An error does not fail the request, since a later purge tries again.
+   */
   #compactCatalog(): void {
     try {
       this.#dependencies.catalog.compactIfWorthwhile();
@@ -240,7 +255,7 @@ export class Segments {
     return recording;
   }
 
-  /** Files with parts of a recording, also those that an archive had renamed in order to delete them. */
+  /** Lists the segment files of a recording, including files that an archive had renamed in order to delete them. */
   #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
     const { store } = this.#dependencies;
     const prefix = `${recordingId}-`;
@@ -258,14 +273,15 @@ function checkNotNeeded(replays: readonly ActiveReplay[], problem: string): void
   }
 }
 
-// Tells when segments were last written, by the monotonic clock. So no step of the wall clock makes data look older
-// than it is, and data with a time in the future still ages.
+// Tells when segments were last written, by the monotonic clock. So no jump of the wall clock makes data look older
+// than it is, and a file with a time in the future still ages.
 //
-// The time of a file is converted once, when it is first seen. The result must lie between the last look that did not
-// see that time, and now. Only the files that were there at the start have no such lower bound.
+// A file's modification time is converted to the monotonic clock once, when that time is first seen. The write must
+// have happened after the previous look at the file, and before now, so the result is clamped to that range. Only files
+// that were already there at the start have no such lower bound.
 
 interface Sighting {
-  /** A change that is not noted here has happened after this time. */
+  /** When the file was last looked at. Any change that is not noted here has happened later. */
   seenMs: number;
   /** The time of the file, by the wall clock. */
   modifiedMs?: number;
@@ -306,7 +322,7 @@ export class SegmentTimes {
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
     const sighting = this.#sightings.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
     if (sighting.writtenMs === undefined || sighting.modifiedMs !== modifiedMs) {
-      // If the wall clock has stepped since the start, the reading counts that makes the data younger.
+      // If the wall clock has jumped since the start, use whichever offset makes the data look younger.
       const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
       sighting.modifiedMs = modifiedMs;
       sighting.writtenMs = Math.min(Math.max(modifiedMs - offsetMs, sighting.seenMs), nowMs);
@@ -351,7 +367,7 @@ function findDetached(store: SegmentStore, recording: RecordingDescriptor): Deta
   return { startPosition, segmentCount };
 }
 
-/** A recording may have begun anywhere in the first term of its first segment. */
+/** Finds the first frame in a segment file. A recording may begin anywhere in the first term of its first segment. */
 function firstFrameOffset(file: OpenFile, { segmentFileLength, termBufferLength }: RecordingDescriptor): number {
   const length = file.length();
   if (length !== segmentFileLength) {

@@ -10,20 +10,24 @@ import { readAroundBadSectors } from '../../storage/bad-sectors.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
 const MAX_READ_LENGTH = 512 * 1024;
-/** With its header it fits a message at the shortest term length. */
+/** A chunk of this length, with its header, fits into one message even at the shortest term length. */
 const CHUNK_LENGTH = 8000;
 const MAX_SHARE_COUNT = 100;
 const MAX_REPORT_COUNT = 64;
-/** It has no separator, so it can't lead out of the directory. */
+/** A valid file name has no path separator, so it can't lead out of the directory. */
 const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
 
-/** A file beside those of a service, with a line `FILE_NAME POSITION` for damage that readers have found. */
+/**
+ * The name of a file that lies beside the files of a service. It has one line `FILE_NAME POSITION` for each damage that
+ * readers have found.
+ */
 export const DAMAGE_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   /**
-   * By cluster id. A share outlives its session, so that a member that restarts for a repair still helps the others.
+   * The shared directory of each cluster, by cluster id. A share outlives the session that made it, so that other
+   * members can still read the files of a member that restarts for a repair.
    */
   readonly #shares = new Map<number, { directory: string; readNs?: number }>();
 
@@ -31,7 +35,12 @@ export class SharedFiles {
     this.#platform = platform;
   }
 
-  /** @returns the ms since the last read; -1 if there was none. @throws ArchiveError. */
+  /**
+   * Shares the directory with the service files of a cluster.
+   *
+   * @returns the milliseconds since the shared files were last read; -1 if they have never been read.
+   * @throws ArchiveError.
+   */
   share(clusterId: number, directory: string): number {
     if (!directory.endsWith('/service-files')) {
       throw new ArchiveError('GENERIC', `only a directory named service-files can be shared: directory=${directory}`);
@@ -45,8 +54,8 @@ export class SharedFiles {
   }
 
   /**
-   * Sends as much of the range as the file has, with zeros for bad sectors. The session serves no further request
-   * until the client has taken it.
+   * Sends as much of the range as the file has, with zeros for bad sectors. The session serves no further request until
+   * the client has taken these bytes.
    *
    * @throws ArchiveError.
    */
@@ -64,7 +73,8 @@ export class SharedFiles {
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
       throw new ArchiveError('GENERIC', `the request for a file is invalid: ${details}`);
     }
-    // The id only tells apart clusters that share an archive, so a backup need not know it otherwise.
+    // The cluster id matters only if several clusters share this archive. With a single share it is ignored, so that a
+    // backup need not know it.
     const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
     if (share === undefined) {
       throw new ArchiveError('GENERIC', `no member of this cluster shares its files here: clusterId=${clusterId}`);
@@ -87,7 +97,10 @@ export class SharedFiles {
     return bytes.subarray(0, readLength);
   }
 
-  /** The service takes the reports, and verifies the files itself. See ADR 261. */
+  /**
+   * Appends a report of damage to the report file. The service reads the reports, and verifies the files itself. See
+   * ADR 261.
+   */
   #report(path: string, fileName: string, position: number): void {
     const { files } = this.#platform;
     const text = files.kind(path) === 'none' ? '' : Buffer.from(files.read(path)).toString();

@@ -8,11 +8,13 @@ import { AeronError, readCounters, toError } from '@aeron/core/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
-// Reports another archive with the same id on the same media driver: clients would confuse the recording positions of
-// the two. Java Aeron refuses to start instead, but then it also refuses after a kill, until the driver has freed
-// the counters of the dead process.
+// Reports another archive with the same id on the same media driver, because clients would confuse the recording
+// positions of the two. Java Aeron refuses to start instead. The drawback of that is that a killed archive can't
+// restart until the driver has freed the counters of the dead process.
 
-/** Several times the default client liveness timeout. */
+/**
+ * How long the counters of a dead archive get to disappear. It is several times the default client liveness timeout.
+ */
 const GRACE_NS = 60e9;
 
 export class ArchiveIdCheck implements Session {
@@ -51,8 +53,9 @@ export class ArchiveIdCheck implements Session {
   }
 }
 
-// Checks at start the channels on which other archives reach this one. They are first used by a replication, often
-// during a failover. Problems are only warnings, because the archive can still record and replay.
+// Checks at start the channels on which other archives reach this archive. Otherwise a wrong channel would show only at
+// the first replication, which is often during a failover. Problems are only warnings, because the archive can still
+// record and replay.
 
 const PROPERTIES = {
   replicationChannel: 'aeron.archive.replication.channel',
@@ -74,7 +77,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, notice: (tex
     if (isLocal && isPublic) {
       notice(`to replicate from another machine, set an address at which it can reach this one: ${setting}`);
     }
-    // The control channel is bound already.
+    // The host of the control channel needs no check, because the driver has already bound it.
     if (!isLocal && host !== '' && host !== controlHost && !MULTICAST.test(host)) {
       sessions.add(new BindCheck(dependencies, host, setting));
     }
@@ -86,8 +89,8 @@ function hostOf(channel: string): string | undefined {
 }
 
 /**
- * Lets the media driver resolve and bind a host. It takes any free port, so that it is never in the way of a
- * replication.
+ * Checks that the media driver can resolve and bind a host. The check uses any free port, so that it is never in the
+ * way of a replication.
  */
 class BindCheck implements Session {
   isDone = false;

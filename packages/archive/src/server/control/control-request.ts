@@ -13,7 +13,10 @@ export class ControlRequest {
   readonly correlationId: number | bigint;
   /** The image on which the request arrived. */
   readonly image: Image;
-  /** Set while a replication gives the recording of this request the times of its source. */
+  /**
+   * The stop position and time of a replication's source. It is set while the replication gives the recording of this
+   * request the timestamps of that source.
+   */
   timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
   #isAnswered = false;
 
@@ -23,7 +26,7 @@ export class ControlRequest {
     this.image = image;
   }
 
-  /** Whose limits the request counts towards. */
+  /** The identity of the client. The request counts towards the quotas of this identity. */
   get identity(): Identity {
     return this.session.info.image.identity;
   }

@@ -24,7 +24,10 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 // Sends messages to one client, in order. `send` queues a message if the client has no room. Code that produces many
 // messages, such as a listing, uses `offer` and tries again later. Once the connection is lost, messages are dropped.
 
-/** The log may rotate to its next term, or the client may make room, right after a failed attempt. */
+/**
+ * An offer is tried this many times, because the log may rotate to its next term, or the client may make room, right
+ * after a failed attempt.
+ */
 const SEND_ATTEMPTS = 3;
 
 /** The reason why a client can't be reached any more. */
@@ -168,9 +171,9 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * There is no such recording, or a listing has come to its end.
+   * Answers that there is no such recording, or that a listing has come to its end.
    *
-   * @param recordingId the one that was looked for next.
+   * @param recordingId the id that was not found, or the id at which the listing would continue.
    */
   recordingUnknown(correlationId: number | bigint, recordingId: number | bigint): void {
     this.send(buffer, this.#encodeResponse(correlationId, 'RECORDING_UNKNOWN', recordingId));
@@ -228,7 +231,8 @@ export class ControlResponses extends ResponseChannel {
   }
 
   /**
-   * Not an error response, because a Java cluster ends when it gets one about space. Skipped like a ping.
+   * Tells the client about the disk space. This is an event and not an error response, because a Java cluster
+   * terminates when it gets an error about space. Like a ping, it is skipped while the response channel is filling up.
    */
   storageSpace(space: StorageSpace): void {
     if (this.hasAmpleRoom) {

@@ -149,7 +149,11 @@ export class ControlSession implements Session, SessionProxy {
     }
   }
 
-  /** @param isClientAtFault then the client's requests are rejected, and the error log gets the reason. */
+  /**
+   * Ends the session.
+   *
+   * @param isClientAtFault if true, the client's requests are rejected, and the error log gets the reason.
+   */
   end(reason: string, isClientAtFault = false): void {
     if (!this.isDone) {
       this.hasLeft = this.isAccepted && reason === NOT_CONNECTED;
@@ -373,7 +377,7 @@ class ClientLink {
     return new ControlResponses(this.#controlSessionId, this.#publication, events);
   }
 
-  /** The client sees at once that the session has ended. */
+  /** Releases the resources. The publication is revoked, so that the client sees at once that the session has ended. */
   close(): void {
     if (this.#publication === undefined) {
       this.#pendingPublication.cancel();
@@ -384,11 +388,11 @@ class ClientLink {
   }
 }
 
-// Keeps the requests of one client in order. Java Aeron starts and stops recordings within one duty cycle. Here that
-// takes an answer of the media driver, the recorder or the replayer. Until it comes, the client's later requests and
-// its signals wait.
+// Keeps the requests of one client in order. Java Aeron starts and stops recordings within one duty cycle. This archive
+// has to wait for an answer of the media driver, the recorder or the replayer. Until that answer comes, the client's
+// later requests and its signals are held back.
 
-/** A stalled disk must not make the requests of a client time out. */
+/** The longest time for which requests are held back, so that a stalled disk does not make them time out. */
 const MAX_WAIT_NS = 3_000_000_000;
 
 /** Whether a request has taken effect. */

@@ -23,8 +23,8 @@ import { knownRecording } from '../rules/recording-rules.ts';
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
 /**
- * INIT: the media driver adds the counter, after the catalog entry is durable if that is asked for. INACTIVE: the
- * recorder was asked to stop.
+ * The allowed transitions. In INIT, the recording waits until its catalog entry is durable, if that is required, and
+ * then until the media driver has added its counter. In INACTIVE, the recorder has been asked to stop.
  */
 const ALLOWED: Transitions<State> = {
   INIT: ['RECORDING', 'STOPPED'],
@@ -52,7 +52,7 @@ export class ActiveRecording implements Session {
   #policy: SyncPolicy | undefined;
   #pendingCounter: PendingResource<Counter> | undefined;
   #counter: Counter | undefined;
-  /** Everything before it is recorded; undefined until the recorder has finished. */
+  /** Everything before this position is recorded. It is undefined until the recorder has finished. */
   #stopPosition: number | undefined;
   /** Position in the last progress event. */
   #announcedPosition: number;
@@ -102,7 +102,7 @@ export class ActiveRecording implements Session {
   stop(reason: string): void {
     this.#reason = reason;
     if (this.#state.current === 'INIT') {
-      this.#isStopWanted = true; // it starts first, so that the client gets both signals
+      this.#isStopWanted = true; // let the recording start first, so that the client gets both signals
     } else if (this.#state.current === 'RECORDING') {
       this.#state.transition('INACTIVE');
       this.#dependencies.recorder.send({ type: 'stopRecording', recordingId: this.recordingId });
@@ -156,7 +156,8 @@ export class ActiveRecording implements Session {
       const stopTimestamp =
         timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
       catalog.stop(this.recordingId, stopPosition, stopTimestamp);
-      catalog.pollDurable(this.recordingId); // nobody waits for it: recovery would find the same end
+      // Start a sync, but don't wait for it. After a crash, recovery would find the same stop position.
+      catalog.pollDurable(this.recordingId);
     } finally {
       this.#announceStop(stopPosition);
     }
@@ -165,7 +166,7 @@ export class ActiveRecording implements Session {
   #announceStop(stopPosition: number): void {
     const { aeron, recordingEvents, replayer } = this.#dependencies;
     if (this.#counter !== undefined) {
-      // Before the counter is closed: replays that follow the recording need to know where it ends.
+      // Tell the replayer before the counter is closed. Replays that follow the recording need to know where it ends.
       const recordingPosition = counterReference(aeron.countersReader, this.#counter.id);
       replayer.send({ type: 'recordingEnded', recordingPosition, stopPosition });
       this.#signal('STOP', stopPosition);
@@ -186,7 +187,9 @@ export class ActiveRecording implements Session {
       catalog.commitRecords.get(recordingId) !== undefined;
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
-      catalog.setDurablePosition(recordingId, position); // without a boot id; an unmarked recording counts as durable
+      // The recording has no recovery mark, as happens on a machine without a boot id. The existing data of an unmarked
+      // recording counts as durable.
+      catalog.setDurablePosition(recordingId, position);
     }
     if (syncLevel > 0) {
       durability.request(recording, position);
@@ -199,7 +202,10 @@ export class ActiveRecording implements Session {
     return { syncLevel, protection: { epoch, boot: bootTag(platform.host.bootId) } };
   }
 
-  /** Clients take the counter as a promise that the recording exists, and holds everything before its join position. */
+  /**
+   * Whether the counter may be added. Clients take the counter as a promise that the recording exists and holds
+   * everything before its join position, so the required syncs must be done first.
+   */
   #isPrepared({ syncLevel, protection }: SyncPolicy): boolean {
     const { catalog, config, durability } = this.#dependencies;
     const needsEntry = protection !== undefined || config.catalogFileSyncLevel > 0;
@@ -279,7 +285,7 @@ class TimeIndexSession implements Session {
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recording: IndexedRecording;
-  /** The entries up to here stay. */
+  /** Index entries up to this position are kept when the index is opened. */
   #joinPosition: number;
   #hadCopiedTimes: boolean;
   #index: TimeIndexWriter | undefined;
@@ -315,7 +321,8 @@ class TimeIndexSession implements Session {
   /** @returns the work count. */
   #note(): number {
     const { platform, config } = this.#dependencies;
-    const { position, recordingId } = this.#recording; // before the time is read
+    // Read the position before the time, so that the data before the position is never newer than the entry's time.
+    const { position, recordingId } = this.#recording;
     if (this.#hadCopiedTimes) {
       this.#joinPosition = position;
       this.#hadCopiedTimes = this.#recording.hasCopiedTimes;

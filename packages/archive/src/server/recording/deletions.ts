@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Deletions of segment files that are under way: at most one for each recording. One file is deleted at a time over
- * all of them, in the background, so that thousands of files don't delay other clients.
+ * The deletions of segment files that are under way, at most one for each recording. All deletions together delete only
+ * one file at a time, in the background, so that thousands of files don't delay other clients.
  */
 
 import { type FileSync, type Task, until } from '@aeron/core/internal';
@@ -34,14 +34,19 @@ export interface DeletionPlan {
 
 /** A deletion after which the recording has a later start, or is gone. */
 export interface PurgePlan extends Pick<DeletionPlan, 'recordingId' | 'fileNames'> {
-  /** Called just before the catalog changes, because other requests are served meanwhile. @throws ArchiveError. */
+  /**
+   * Checks that the purge is still possible. It is called just before the catalog changes, because other requests have
+   * been served since the purge began.
+   *
+   * @throws ArchiveError.
+   */
   readonly check: () => void;
   readonly changes: RecordingChanges;
   /** Called when the change is on the disk. */
   readonly onChanged: () => void;
 }
 
-/** The only step of a deletion that counts as work. In all others it waits. */
+/** The only step of a deletion that counts as work. In all other steps the deletion just waits. */
 const WORKED = 'DELETE_FILE';
 
 export class Deletions {
@@ -51,7 +56,10 @@ export class Deletions {
   #nowNs = 0;
   /** Duty cycle in which a file was deleted last. */
   #lastTurnNs = Number.NEGATIVE_INFINITY;
-  /** Deletions share the thread pool with the syncs of recordings, so only one runs. */
+  /**
+   * The deletion of a file that was started last. Only one runs at a time, because deletions use the same background
+   * threads as the syncs of recordings.
+   */
   #lastDeletion: FileSync | undefined;
 
   constructor(dependencies: ConductorDependencies) {
@@ -84,7 +92,8 @@ export class Deletions {
     const { recordingId, fileNames, apply, isReady = () => true, prepare } = plan;
     const { pendingChanges } = this.#dependencies;
     const change = { type: 'delete', fileNames } as const;
-    // First, so that the files are deleted even if the archive is killed right after the catalog has changed.
+    // Note the deletion first, so that the files are deleted even if the archive is killed right after the catalog has
+    // changed.
     try {
       pendingChanges.add(change);
     } catch (error) {
@@ -142,7 +151,8 @@ export class Deletions {
     try {
       yield* catalog.updateInBackground(recordingId, changes);
     } catch (error) {
-      // After a failed sync the catalog has the change, and the next start deletes the files.
+      // If only the sync has failed, the catalog has the change. The deletion then stays pending, and the next start
+      // deletes the files.
       if (catalog.find(recordingId)?.startPosition === before) {
         yield* pendingChanges.removeInBackground(change);
       }

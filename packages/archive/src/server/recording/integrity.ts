@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Verifies recordings, notes their damage, and tells clients about it. Only a client removes damage. */
+/**
+ * Verifies recordings, notes their damage, and tells clients about it. Damaged data is removed only when a client asks
+ * for that.
+ */
 
 import { RecordingDamageFlyweight } from '@aeron/codecs/archive';
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -50,6 +53,8 @@ export class Integrity {
   }
 
   /**
+   * Verifies the next part of a recording for a client, and sends the client any damage.
+   *
    * @returns the position at which to continue; -1 at the end or after damage was sent.
    * @throws ArchiveError.
    */
@@ -65,7 +70,8 @@ export class Integrity {
     }
     const known = catalog.commitRecords.get(recordingId)?.damage;
     if (typeof outcome !== 'number') {
-      // Known damage comes first even if its frame reads well by now, because a client can truncate only there.
+      // Report earlier known damage instead, even if its frame can be read again by now, because a client can truncate
+      // only at that position.
       const first = known !== undefined && known.position >= position ? known : outcome;
       this.#send(request, recording, { ...first, end: known?.end ?? outcome.end });
       return NULL_POSITION;
@@ -90,7 +96,9 @@ export class Integrity {
       return range.position < end ? range.position : NULL_POSITION;
     }
     if (range.position === from && !range.isUnreadable) {
-      range = this.#read(recording, termStartOf(recording, from), from + 1); // the position may be what is wrong
+      // The data may be intact, and the position may just not be the start of a frame. Read from the start of the term
+      // to find out.
+      range = this.#read(recording, termStartOf(recording, from), from + 1);
     }
     return range.problem === undefined
       ? undefined

@@ -127,7 +127,7 @@ function subscriptionItem(
 /** Writes one item of a list as a message with its header. @returns its length. */
 export type EncodeItem = (target: AtomicBuffer, controlSessionId: number) => number;
 
-/** Bounded, so that a long list does not delay other clients. */
+/** The most items sent per duty cycle, so that a long list does not delay other clients. */
 const ITEMS_PER_CYCLE = 64;
 
 class ListingSession implements Session {
@@ -141,8 +141,8 @@ class ListingSession implements Session {
   #isDone = false;
 
   /**
-   * @param count most items to send.
-   * @param nextItem @returns undefined at the end of the list.
+   * @param count the maximum number of items to send.
+   * @param nextItem returns the next item, or undefined at the end of the list.
    * @param onEnd tells the client that the list has fewer items than it asked for.
    */
   constructor(request: ControlRequest, count: number, nextItem: () => EncodeItem | undefined, onEnd: () => void) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Holds the answers to `AwaitPositionRequest`, so that clients need not poll. See ADR 241. */
+/**
+ * Delays the answer to an `AwaitPositionRequest` until the position is reached, so that clients need not poll. See ADR
+ * 241.
+ */
 import { CounterWatch } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
@@ -12,20 +15,20 @@ import { knownRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /**
- * A client that gives up does not say so. After this time all waits of a recording are answered, and their clients ask
- * again.
+ * After this time all waits of a recording are answered, and clients that still wait ask again. This clears out the
+ * waits of clients that have given up, which they do without telling the archive.
  */
 const HOLD_NS = 1_000_000_000;
 /**
- * The limit for one recording and kind of position, which also holds for members and local clients. Further requests
- * are answered at once.
+ * The most waits for one recording and kind of position. The limit also applies to members and local clients. Further
+ * requests are answered at once.
  */
 const MAX_WAIT_COUNT = 10_000;
 
 interface Wait {
   readonly request: ControlRequest;
   readonly position: number;
-  /** The count when the request arrived. */
+  /** The recording's `cutCount` when the request arrived. */
   readonly cutCount: number;
 }
 
@@ -90,7 +93,10 @@ function reportOf(
   return { position, stopPosition, cutCount: durability.revisionOf(recordingId), sessionId };
 }
 
-/** An answer that waits for a client takes as much memory as its wait did, so it keeps the place of that wait. */
+/**
+ * Counts the waits of each client against its quota. A wait still counts while its answer is queued for a client that
+ * has no room, because that answer takes as much memory as the wait did.
+ */
 class Places {
   readonly #quotas: PeerQuotas;
   /** The number of waits that were answered while their session had no room. */
@@ -110,7 +116,7 @@ class Places {
     return this.#quotas.tryTake(identity) === undefined;
   }
 
-  /** Call it after the answer. */
+  /** Stops counting a wait, or defers that if its answer is still queued. Call it after sending the answer. */
   release({ identity, session }: ControlRequest): void {
     if (session.isBlocked) {
       this.#unsentCounts.set(session, (this.#unsentCounts.get(session) ?? 0) + 1);
@@ -121,7 +127,10 @@ class Places {
 }
 
 class RecordingWaits implements Session {
-  /** The counter of the recording, the replies of the recorder and the end of a sync all wake the conductor. */
+  /**
+   * The session needs no polling. The recording's counter, the replies of the recorder and the end of a sync all wake
+   * the conductor.
+   */
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
@@ -212,7 +221,8 @@ class RecordingWaits implements Session {
   }
 
   /**
-   * Keeps the waits after the reported position, up to `endPosition`.
+   * Answers the waits whose position has been reached, and those whose position lies beyond `endPosition`. The other
+   * waits are kept.
    *
    * @returns the number of waits that were answered.
    */

@@ -23,13 +23,16 @@ export interface RecordingSubscriptionInfo {
   readonly strippedChannel: string;
   /** The channel as the client gave it. */
   readonly originalChannel: string;
-  /** The key that its new recordings belong to: see `Rights.name`. */
+  /** The name of the security key that owns the new recordings of this subscription: see `Rights.name`. */
   readonly owner: string | undefined;
   /** Whether the first recording that stops ends the subscription. */
   readonly isAutoStop: boolean;
   /** Recording that the image continues; undefined to begin a new one with each image. */
   readonly extendedRecordingId: number | undefined;
-  /** Throws while the recording is being truncated. That may have begun after the request. */
+  /**
+   * Throws while the recording is being truncated. It is checked for each image, because a truncation may have begun
+   * after the request.
+   */
   readonly checkEndIdle: (recordingId: number) => void;
 }
 
@@ -39,7 +42,10 @@ export class RecordingSubscription implements Session {
   readonly #request: ControlRequest;
   readonly #onClosed: (subscription: RecordingSubscription) => void;
   readonly #pending: PendingResource<Subscription>;
-  /** Images wait for the conductor, since no handler may call the Aeron client. */
+  /**
+   * New images are queued here until the conductor's next visit, because an image handler must not call the Aeron
+   * client.
+   */
   readonly #images: Image[] = [];
   /** Recordings of its images that have not stopped. */
   readonly #recordings = new Set<ActiveRecording>();
@@ -64,7 +70,7 @@ export class RecordingSubscription implements Session {
     });
   }
 
-  /** Names the subscription to clients. */
+  /** The id by which clients refer to the subscription. */
   get registrationId(): number {
     return this.#pending.registrationId;
   }
@@ -78,12 +84,12 @@ export class RecordingSubscription implements Session {
     return this.#recordings;
   }
 
-  /** Whether it is gone for clients. */
+  /** Whether the subscription is stopped or retired. Clients no longer see it then. */
   get isStopped(): boolean {
     return this.#isStopped || this.#isRetired;
   }
 
-  /** The images are needed until their recordings have stopped. */
+  /** A stopped subscription is done only when its recordings have stopped too, because they need its images. */
   get isDone(): boolean {
     return this.isStopped && this.#recordings.size === 0;
   }
@@ -93,7 +99,8 @@ export class RecordingSubscription implements Session {
   }
 
   /**
-   * It ends with its last recording. Until then it records new images, which would otherwise block their publishers.
+   * Lets the subscription end when its last recording ends. Until then it still records new images, because an image
+   * that is not read would block its publisher.
    */
   retire(): void {
     this.#isRetired = true;
@@ -130,7 +137,7 @@ export class RecordingSubscription implements Session {
     const images = this.#images.splice(0);
     for (const image of images) {
       this.#hasHadImage = true;
-      image.dataWatch.close(); // the recorder watches the log
+      image.dataWatch.close(); // the conductor needs no wake-ups for data, because the recorder watches the log
       this.#record(image);
     }
     return images.length;
@@ -173,7 +180,7 @@ export class RecordingSubscription implements Session {
     }
   }
 
-  /** The entry in the catalog, which is active from now on. */
+  /** Creates or extends the catalog entry for an image. The entry is active from now on. */
   #recordingOf(image: Image): RecordingDescriptor {
     const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;

@@ -29,14 +29,14 @@ export interface RequestedRecording {
   /** Recording to continue. Left out: each image becomes a new recording. */
   readonly extendedRecordingId?: number | bigint;
   /**
-   * Identifies the stream. By default it is made of channel and stream id, by which clients can then stop the
-   * recording.
+   * The key that identifies the stream. By default it is made of channel and stream id, so that clients can stop the
+   * recording by naming those two.
    */
   readonly key?: string;
 }
 
 export class Recordings {
-  /** Replaced at each change. Undefined as long as there has always been enough space. */
+  /** The state of the disk. Each change makes a new object. Undefined as long as there has always been enough space. */
   storageSpace: StorageSpace | undefined;
   readonly #dependencies: ConductorDependencies;
   readonly #owners = new WeakMap<RecordingSubscription, Identity>();
@@ -173,7 +173,7 @@ export class Recordings {
   }
 
   /**
-   * The position up to which a recording survives a power failure. The rest is synced now.
+   * Returns the position up to which a recording survives a power failure, and starts a sync of the data beyond it.
    *
    * @param mayStartSync false if the caller has already asked for a sync of what it waits for.
    * @throws ArchiveError UNKNOWN_RECORDING.
@@ -189,8 +189,8 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // The recorder has stopped, but the catalog learns that only at the end of this duty cycle. Until then no file
-    // holds a newer durable position, so a power failure would forget it.
+    // If the recorder has just stopped, repeat the last answer. The catalog learns of the stop only at the end of this
+    // duty cycle. Until then no file holds a newer durable position, so a power failure would forget that position.
     return active?.isDone ? durability.lastAnswer(recording) : durability.poll(recording, position);
   }
 
@@ -220,7 +220,10 @@ export class Recordings {
     this.storageSpace = { ...before, ...change };
   }
 
-  /** A subscription reserves a place for its first recording. */
+  /**
+   * Checks the limits on concurrent recordings. A subscription that still waits for its first image counts as one
+   * recording.
+   */
   #checkLimit(identity: Identity, reached: string): void {
     const { maxConcurrentRecordings } = this.#dependencies.config;
     const countOf = (subscriptions: readonly RecordingSubscription[]): number =>
@@ -255,7 +258,10 @@ export class Recordings {
     this.#deletions.checkEndIdle(recordingId);
   }
 
-  /** A cluster has a reserve of its own. It needs recordings to elect a leader and to delete, also on a full disk. */
+  /**
+   * Refuses a new recording if disk space is low. A cluster gets a much lower threshold. It has a disk reserve of its
+   * own, and even on a full disk it needs recordings in order to elect a leader and to delete data.
+   */
   #checkSpace(isForCluster: boolean): void {
     const { platform, config } = this.#dependencies;
     const { archiveDirectoryName, lowStorageSpaceThreshold } = config;
@@ -274,7 +280,10 @@ function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: num
   return [...recordings].some((recording) => recording.recordingId === recordingId);
 }
 
-/** The request names only an id, so the authorisation service has not seen stream and channel yet. */
+/**
+ * Whether a client may stop a subscription. The request names only an id, so the authorisation service is asked again
+ * here, with the subscription's stream and channel.
+ */
 function mayStop({ rights, session }: ControlRequest, { info }: RecordingSubscription): boolean {
   const { templateId } = ARCHIVE_SCHEMA.messages.StopRecordingSubscriptionRequest;
   return (

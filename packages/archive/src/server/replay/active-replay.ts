@@ -44,7 +44,7 @@ export interface ActiveReplayInfo {
   readonly signalsEndOfStream: boolean;
   /** Most bytes to read at once. */
   readonly fileIoMaxLength: number;
-  /** The replay waits meanwhile, because the recording has no position counter yet. */
+  /** Whether the recording is still starting. The replay waits meanwhile, because there is no position counter yet. */
   readonly isRecordingStarting: () => boolean;
   /** Returns the limit for reading the recording. It is called when the replay starts. */
   readonly readLimit: () => StartReplayCommand['readLimit'];
@@ -80,7 +80,7 @@ export class ActiveReplay implements Session {
     return this.#replaySessionId;
   }
 
-  /** Everything before it was sent, and is not needed any more. */
+  /** Everything before this position was sent, so the replay no longer needs it. */
   get position(): number {
     const { range } = this.info;
     const publication = this.#publication;
@@ -147,16 +147,20 @@ export class ActiveReplay implements Session {
     return 1;
   }
 
-  /** A complete replay ends like any publication. Otherwise subscribers drop what they have not read. */
+  /**
+   * Releases the publication. After a complete replay it is closed like any publication. Otherwise it is normally
+   * revoked, so that subscribers drop what they have not read.
+   */
   close(): void {
-    // A replay that ends only because the archive closes gets no answer. Its client would take an error as final, but
-    // it repeats the request after a lost connection.
+    // If the replay ends only because the archive closes, send no answer. The client would take an error as final,
+    // whereas it repeats the request after a lost connection.
     const hasOwnEnd = this.#reason !== '' || this.#isComplete;
     if (hasOwnEnd && !this.#request.isAnswered) {
       const { recordingId } = this.info.recording;
       this.#request.fail(new ArchiveError('GENERIC', `replay was stopped before it began: recordingId=${recordingId}`));
     }
-    // A revoke signals the end of the stream. Without it, a backlog would go to the next subscriber at that endpoint.
+    // Revoking signals the end of the stream, so it is avoided if the client wants no such signal. With a backlog,
+    // revoke anyway, or the backlog would go to the next subscriber at that endpoint.
     if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {

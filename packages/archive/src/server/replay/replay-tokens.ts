@@ -51,7 +51,7 @@ export class ReplayTokens {
     }
     for (const [token, { deadlineNs }] of this.#issued) {
       if (deadlineNs >= nowNs) {
-        break; // the others are younger
+        break; // all further tokens were issued later, so they have not expired either
       }
       this.#issued.delete(token);
     }

@@ -138,7 +138,10 @@ export class Replays {
     }
   }
 
-  /** Whoever may purge a recording must be able to end its replays first. */
+  /**
+   * Whether a client may stop a replay. Besides the client that started it, so may any client that may change the
+   * recording, because such a client has to end the replays before it can purge the recording.
+   */
   #mayStop(
     { rights, session }: ControlRequest,
     name: 'StopReplayRequest' | 'StopAllReplaysRequest',
@@ -215,7 +218,8 @@ export class Replays {
         mtu: mtuLength,
         eos,
         sparse,
-        // Only a local subscriber can make an IPC replay take memory, and its term length is that of the recording.
+        // An IPC replay gets no owner, and so counts against no peer's limits. Only a local subscriber can make it take
+        // memory, and its term length is that of the recording.
         owner: uri.isIpc ? undefined : owner,
         linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,

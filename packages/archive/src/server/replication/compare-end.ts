@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A source that was restored or truncated has other data at the positions of its copy. So the end of a copy is compared
- * with the source before it is continued.
+ * Compares the end of a copy with its source before the copy is continued. If the source was restored or truncated, it
+ * may now have different data at the positions that were copied.
  */
 import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
@@ -25,10 +25,14 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ReplicationPlan } from './replication-plan.ts';
 import type { ReplicationTask } from './source-archive.ts';
 
-/** Every data frame is shorter. */
+/** At most this many bytes at the end of the copy are compared. Every data frame is shorter than that. */
 const END_LENGTH = 64 * 1024;
 
-/** @throws ArchiveError GENERIC if they differ; AeronError TIMEOUT if the source does not replay that range. */
+/**
+ * Compares the last frames of the copy with the same range of the source.
+ *
+ * @throws ArchiveError GENERIC if they differ; AeronError TIMEOUT if the source does not replay that range.
+ */
 export function* compareEnd(
   dependencies: ConductorDependencies,
   source: ArchiveSession,
@@ -80,7 +84,8 @@ function* isInSource(
     } finally {
       replay.close();
     }
-    // A destination can't share the socket of a subscription, so the replication must wait until that is closed.
+    // Wait until the socket of this replay's subscription is closed. The replication may add a destination at the same
+    // endpoint, and a destination can't share the socket of a subscription.
     while (status?.isOurs === true) {
       yield 'CLOSE_SOCKET';
     }
@@ -93,7 +98,11 @@ function* isInSource(
   }
 }
 
-/** @returns undefined if no frame begins near the end of the copy and within the source. */
+/**
+ * Finds the last frames of the copy, and returns their range and hash.
+ *
+ * @returns undefined if no frame begins both near the end of the copy and within the range of the source.
+ */
 function lastFrames(
   { store }: ConductorDependencies,
   copy: RecordingDescriptor,

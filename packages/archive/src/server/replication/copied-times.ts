@@ -10,7 +10,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import { appendTimes, lastTimedPosition } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 
-/** The source adds an entry once a second. */
+/** The interval at which the source is asked for new entries. The source adds an entry once a second. */
 const INTERVAL_NS = 1e9;
 
 interface Copy {
@@ -38,7 +38,8 @@ export class CopiedTimes {
   }
 
   /**
-   * An archive that does not know a request ignores it, and answers the next one.
+   * Starts to copy times, if the source supports that. To find out, it sends a `ReadTimesRequest` followed by an
+   * `ArchiveIdRequest`. An archive that does not know the first request ignores it, and answers only the second.
    *
    * @returns undefined if the source has no times.
    */
@@ -80,7 +81,7 @@ export class CopiedTimes {
     return false;
   }
 
-  /** Copies the entries for all that the copy has now. */
+  /** Copies the index entries for all data that the copy has now. */
   *finish<State extends string>(state: State): Task<void, State> {
     yield* until(state, () => this.poll() || undefined);
     this.#nextNs = 0;

@@ -12,11 +12,12 @@ import { knownRecording } from '../rules/recording-rules.ts';
 const SHARED_INFO = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;
 
 /**
- * Adds a recording that is empty and otherwise like its source, or finds the one to continue. An empty one becomes like
- * its source.
+ * Creates or finds the recording that a replication writes to. A new recording is empty, and otherwise like its source.
+ * An existing recording that is empty takes over the properties of the source.
  *
- * @param isOfMember whether an empty recording keeps its own beginning. The log of a member begins at its snapshots, so
- * it must neither go back nor skip a part. And the member recognises its log by the start time and the first channel.
+ * @param isOfMember whether the recording belongs to a cluster member. An empty recording then keeps its own start
+ * position, start time and original channel. A member's log begins at its snapshots, so the start position must not
+ * move. The member also recognises its log by the start time and the original channel.
  * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its
  * source.
  */
@@ -52,7 +53,7 @@ function beginningOf(empty: RecordingDescriptor): Partial<RecordingDescriptor> {
   return { startPosition, stopPosition, startTimestamp, stopTimestamp, originalChannel };
 }
 
-/** Its length may not be that of the new segments. */
+/** Deletes the segment file of an empty recording, because the new segments may have a different length. */
 function deleteEmptySegment({ store }: ConductorDependencies, recording: RecordingDescriptor): void {
   const basePosition = segmentBasePosition(recording, recording.startPosition);
   store.remove(recording.recordingId, basePosition);

@@ -63,7 +63,8 @@ export function planReplication(requested: RequestedReplication, replicationId: 
     const text = 'tagged replication and live destinations need a replication channel with an endpoint';
     throw new ArchiveError('GENERIC', `${text}: channel=${replicationChannel}`);
   }
-  // No recording reaches such a position. Rounded, it would overflow in the replay request.
+  // Treat a stop position beyond the safe integers as none. No recording reaches it, and after rounding it would
+  // overflow in the replay request.
   const stopPosition = requested.stopPosition > Number.MAX_SAFE_INTEGER ? NULL_VALUE : requested.stopPosition;
   return {
     ...requested,
@@ -75,7 +76,8 @@ export function planReplication(requested: RequestedReplication, replicationId: 
 }
 
 /**
- * The session id under which the source archive replays. Replay and live stream need the same one to become one image.
+ * The session id under which the source archive replays. With a live destination it is the session id of the source
+ * recording, because replay and live stream form one image only if they have the same id.
  */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
   const isChosen = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
@@ -108,7 +110,7 @@ export function replayDestination({ replicationChannel }: ReplicationPlan): stri
 /**
  * The channel to which the source archive must send the replay.
  *
- * @param resolvedEndpoint with the port that was bound; undefined for IPC.
+ * @param resolvedEndpoint the endpoint of this archive's subscription, with the port that was bound; undefined for IPC.
  */
 export function replayChannel(plan: ReplicationPlan, sessionId: number, resolvedEndpoint: string | undefined): string {
   const uri = ChannelUri.parse(plan.replicationChannel);

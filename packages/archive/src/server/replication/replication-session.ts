@@ -49,7 +49,7 @@ export class ReplicationSession implements Session {
   readonly #recordings: Recordings;
   readonly #plan: ReplicationPlan;
   readonly #onClosed: () => void;
-  /** Signals and errors carry the replication id. */
+  /** The request through which signals and errors reach the client. Its correlation id is the replication id. */
   readonly #request: ReplicationRequest;
   readonly #task: ReplicationTask<string>;
   #state: ReplicationState = 'CONNECT';
@@ -81,7 +81,10 @@ export class ReplicationSession implements Session {
     return this.#state === 'DONE';
   }
 
-  /** The client is told of the end when the recording has stopped, unless the live stream has taken it over. */
+  /**
+   * Whether the session can close, which tells the client of the end. The session first waits until the recording has
+   * stopped, unless the recording goes on with the live stream.
+   */
   get isDone(): boolean {
     return this.isEnding && (this.#merge?.isMerged === true || this.#recording?.isDone !== false);
   }
@@ -92,7 +95,8 @@ export class ReplicationSession implements Session {
     if (this.#merge?.isMerged !== true) {
       this.#recording?.stop(reason);
     } else {
-      this.#request.timeSource = undefined; // live data arrives when it is new, so the own clock is right for it
+      // Live data is recorded as it is published, so this archive's own clock gives the right times from now on.
+      this.#request.timeSource = undefined;
     }
   }
 
@@ -131,12 +135,12 @@ export class ReplicationSession implements Session {
     this.#onClosed();
   }
 
-  /** A refusal before the replay goes only to the client. A later failure is logged too. */
+  /** Reports a failure to the client. The failure is also logged, unless it is a refusal before the copying began. */
   #report(error: Error): void {
     if (this.#recording === undefined && error instanceof ArchiveError) {
       this.#request.fail(error);
     } else {
-      // A code of the source archive would be mistaken for one of this archive.
+      // Send GENERIC, because the client would take an error code of the source archive for a code of this archive.
       this.#request.fail(new ArchiveError('GENERIC', error.message));
       this.#dependencies.onError(error);
     }
@@ -156,7 +160,8 @@ export class ReplicationSession implements Session {
     );
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
-    // Only another publication can have replaced data. The members of a cluster compare their logs by terms.
+    // The source's data can have changed only if it has recorded another publication. Cluster members skip this check,
+    // because they compare their logs by leadership terms.
     if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
       yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
     }
@@ -166,7 +171,7 @@ export class ReplicationSession implements Session {
     if (plan.liveDestination !== '' && recording.stopPosition !== NULL_POSITION) {
       throw new ArchiveError('GENERIC', 'cannot live merge without active source recording');
     }
-    // The members of a cluster find their entries by terms, and not by times.
+    // Cluster members need no time index, because they find their log entries by leadership terms.
     if (!this.#request.session.protectsRecordings) {
       const copy = {
         srcRecordingId: recording.recordingId,
@@ -244,7 +249,7 @@ export class ReplicationSession implements Session {
     yield* this.#times?.finish('REPLICATE') ?? [];
     const isSynced = isAt(stopPosition);
     if (isSynced) {
-      this.#replay = undefined; // it ends by itself
+      this.#replay = undefined; // the replay ends by itself, so it need not be stopped
       this.#signal('SYNC', this.#position);
     }
     this.#logDone(image, { srcStopPosition: stopPosition, replayPosition, isSynced });
@@ -325,8 +330,8 @@ export class ReplicationSession implements Session {
   }
 }
 
-// The signals of a replication. Clients expect REPLICATE_END before STOP. The recording has stopped before both, so a
-// client may use it after either signal.
+// Orders the signals of a replication. Clients expect REPLICATE_END before STOP, so STOP is held back. The recording
+// has stopped before either signal is sent, so a client may use the recording after either of them.
 
 type Signal = Parameters<ControlRequest['signal']>;
 
@@ -334,7 +339,7 @@ class ReplicationRequest extends ControlRequest {
   #heldStop: Signal | undefined;
   #hasEnded = false;
 
-  /** The request for the replication got its id at once. */
+  /** Always true, because the client's request was answered at once with the replication id. */
   override get isAnswered(): boolean {
     return true;
   }

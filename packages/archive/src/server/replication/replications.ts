@@ -14,7 +14,7 @@ import { ReplicationSession } from './replication-session.ts';
 export class Replications {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  /** Each replication that copies something also counts as a recording. */
+  /** Limits the number of replications. A replication that copies data also counts towards the limit of recordings. */
   readonly #quotas: PeerQuotas;
   readonly #active = new Map<number | bigint, ReplicationSession>();
 

@@ -16,7 +16,7 @@ import { ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
-/** Names as in the event log of Java Aeron. */
+/** The states of a replication, with the names that they have in the event log of Java Aeron. */
 export type ReplicationState =
   | 'CONNECT'
   | 'REPLICATE_DESCRIPTOR'
@@ -89,7 +89,7 @@ export interface ReplicationReplay {
   readonly hasArrived: () => boolean;
   /** Told if the replay fails after it has begun. */
   readonly onLaterError: (error: AeronError) => void;
-  /** Gets the request as soon as it is made, to stop the replay by. */
+  /** Called with the replay request as soon as it is made, so that the caller can stop the replay later. */
   readonly onRequest: (request: ArchiveRequest) => void;
 }
 

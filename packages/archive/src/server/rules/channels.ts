@@ -38,7 +38,10 @@ const KEPT_PARAMETERS = [
   'security',
 ] as const satisfies readonly UriParameterKey[];
 
-/** An eighth of the shortest term, without the other fields of a RecordingDescriptor. */
+/**
+ * The most characters that the two channels of a recording may have together. It is the longest message at the shortest
+ * term length (an eighth of the term), minus room for the other fields of a RecordingDescriptor.
+ */
 const MAX_CHANNELS_LENGTH = 8192 - 256;
 
 /** Parameters that tell one recorded stream from another. */
@@ -47,9 +50,9 @@ const IDENTIFYING_PARAMETERS = ['endpoint', 'interface', 'control', 'session-id'
 type Parameters = Omit<ChannelUriOptions, 'media' | 'prefix'>;
 
 /**
- * The channel with the parameters that say where the stream is.
+ * Reduces a channel to the parameters that say where the stream is.
  *
- * @param own further parameters. They replace those of the channel.
+ * @param own further parameters to set. They replace parameters of the same name in the channel.
  * @throws AeronError INVALID_URI for a parameter that can't be read.
  */
 export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
@@ -59,17 +62,18 @@ export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
 }
 
 /**
- * The parameters for a publication that the archive adds for a client. For a remote client they name it as the owner,
- * so that its limits apply, and keep the log sparse, so that a request can't reserve memory.
+ * The parameters for a publication that the archive adds for a client. A remote client becomes the publication's owner,
+ * so that the client's limits apply. Its `sparse` parameter is ignored, so that its request can't reserve memory.
  */
 export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
   return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
 }
 
 /**
- * Every client must be able to receive the description of a recording, on the shortest response channel that there is.
+ * Checks that the description of a recording fits into one message even at the shortest term length, so that every
+ * client can receive it.
  *
- * @throws ArchiveError for channels that are too long together.
+ * @throws ArchiveError if the two channels together are too long.
  */
 export function checkDescribable(stripped: string, original: string): void {
   const length = stripped.length + original.length;

@@ -27,7 +27,7 @@ export function knownRecording(catalog: Pick<Catalog, 'find'>, recordingId: numb
 
 type StreamInfo = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
 
-/** The field of the recording with which each of them is compared. */
+/** For each field of the stream, the field of the recording that it must equal. */
 const RECORDED_NAMES: Readonly<Record<keyof StreamInfo, keyof RecordingDescriptor>> = {
   joinPosition: 'stopPosition',
   initialTermId: 'initialTermId',

@@ -45,8 +45,8 @@ export function replayRange(
     const text = `is less than recording start position=${startPosition} for recording ${recordingId}`;
     throw new ArchiveError('INVALID_POSITION', `${requested} ${text}`);
   }
-  // More may come at the end of a live recording. An empty one that has stopped can only be replayed by asking for its
-  // start.
+  // A replay may start at the end of a live recording, because more data may come. It may not start at the end of a
+  // stopped recording. So an empty stopped recording can only be replayed with FROM_START.
   const isBehindStop = stopPosition !== NULL_POSITION && position >= stopPosition;
   if (!isBehindStop && fileIoMaxLength > 0 && fileIoMaxLength < mtuLength) {
     throw new ArchiveError('GENERIC', `fileIoMaxLength=${fileIoMaxLength} < mtuLength=${mtuLength}`);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides, without I/O, what the key of a client allows it in an archive. An authorisation service can only take rights
- * away, and only a grant adds any. See ADR 224.
+ * Decides, without I/O, which rights a client has in an archive because of its security key. An authorisation service
+ * can only take rights away, and only a grant adds rights. See ADR 224.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
@@ -25,20 +25,20 @@ export function subjectOf(recording: RecordingDescriptor, channel?: string): Aut
   return { streamId, channel, recording: { recordingId, channel: originalChannel, owner: ownerOf(recording) } };
 }
 
-/** With these, a channel would use a socket or a stream that somebody else has opened. */
+/** Channel parameters that would let a channel use a socket or a stream that somebody else has opened. */
 const BORROWING_PARAMETERS = ['tags', 'response-correlation-id'];
 
 export class Rights {
   /**
-   * The name under which the client owns recordings. Undefined if it may do everything: a member, a local client, or
-   * anybody without keys.
+   * The name under which the client owns recordings. It is undefined if the client may do everything. That holds for a
+   * member, for a local client, and for every client of an archive that runs without security keys.
    */
   readonly name: string | undefined;
   readonly #identity: Identity;
   readonly #isReplica: boolean;
   readonly #grants: readonly Grant[];
 
-  /** @param hasKeys whether the driver of the archive has keys. */
+  /** @param hasKeys whether the archive's driver uses security keys. */
   constructor(identity: Identity, hasKeys: boolean, grants: readonly string[]) {
     const role = keyRoleOf(identity);
     const isUnlimited = !hasKeys || role === 'member' || identity.startsWith('local:');
@@ -75,7 +75,8 @@ export class Rights {
     this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
 
   /**
-   * Whether the client may end a replay that this party has started. Clients without keys differ by their addresses.
+   * Whether the client may end a replay that `starter` has started. Clients without security keys are told apart by
+   * their addresses.
    */
   mayStopFor(starter: Identity | undefined): boolean {
     return this.isUnlimited || starter === this.#identity;
@@ -83,7 +84,7 @@ export class Rights {
 
   /**
    * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the
-   * parameter `owner`, with which the driver sends only to the key of the client, and receives only from it.
+   * parameter `owner`, which makes the driver exchange data only with the client's security key.
    *
    * @throws ArchiveError UNAUTHORISED_ACTION.
    */

@@ -14,7 +14,12 @@ const SHARED_INFO = {
   mtuLength: 'MtuLength',
 } as const;
 
-/** @throws ArchiveError ACTIVE_RECORDING. @param action that is refused. */
+/**
+ * Checks that a recording has stopped.
+ *
+ * @param action the action to name in the error.
+ * @throws ArchiveError ACTIVE_RECORDING.
+ */
 export function checkStopped({ recordingId, stopPosition }: RecordingDescriptor, action: 'truncate' | 'purge'): void {
   if (stopPosition === NULL_POSITION) {
     throw new ArchiveError(
@@ -35,7 +40,8 @@ export function checkTruncate(recording: RecordingDescriptor, position: number):
 }
 
 /**
- * A recording can only start with a whole segment, and keeps its last one.
+ * Checks a new start position for a recording. It must be the start of a later segment, and the recording must keep its
+ * last segment.
  *
  * @param endPosition how far the recording has been written.
  * @throws ArchiveError GENERIC.
@@ -59,7 +65,8 @@ export function checkNewStart(recording: RecordingDescriptor, newStartPosition: 
 }
 
 /**
- * One recording must begin where the other ends, and a segment of each must begin there.
+ * Checks that segments can move between two recordings. One recording must begin where the other ends, and that
+ * position must be a segment boundary in both.
  *
  * @throws ArchiveError that says what does not fit.
  */
