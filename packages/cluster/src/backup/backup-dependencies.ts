@@ -28,15 +28,18 @@ export type ClusterBackupState = keyof typeof CLUSTER_BACKUP_STATES;
  * @source aeron-cluster/ClusterBackupEventsListener
  */
 export interface ClusterBackupEvents {
-  /** BACKUP_QUERY begins each query. */
+  /** The backup has entered a state. BACKUP_QUERY marks the start of each query. */
   state: [state: ClusterBackupState];
-  /** A member has answered, and is the source now. `clusterMembers` has the form of the setting. */
+  /**
+   * A member has answered, and is now the source of the backup. `clusterMembers` has the same format as the setting of
+   * that name.
+   */
   response: [memberId: number, leaderMemberId: number, clusterMembers: string];
   /** The recording log has new terms or snapshots, and is on the disk. */
   recordingLogUpdated: [entries: readonly RecordingLogEntry[]];
   /** The copy of the log has grown. */
   liveLogProgress: [logPosition: number];
-  /** The backup has all that its source had at the last query. */
+  /** The backup has copied everything that its source had at the last query. */
   caughtUp: [logPosition: number];
   /**
    * The backup has lost its source, or has found none. It tries again after the cool-down. Each election causes this

@@ -28,8 +28,8 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
   /** Options for the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
   /**
-   * Options for the client of a member's archive. Its request channel gets the endpoint of that member. Its response
-   * channel is by default a free port at the host of `catchupEndpoint`.
+   * Options for the client that connects to a member's archive. The member's endpoint is put into the request channel.
+   * By default, the response channel uses a free UDP port on the host of `catchupEndpoint`.
    */
   readonly clusterArchive?: Omit<ArchiveClientOptions, 'aeron'>;
   /** Proves to the consensus modules who the backup is. */

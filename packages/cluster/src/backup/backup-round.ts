@@ -39,7 +39,7 @@ import { type RecordedLog, resumePosition } from './resume-position.ts';
 /** The interval at which a silent source is asked for more data. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
-/** Where the backup reads the lists of files from its own snapshots. */
+/** The channel and stream on which the backup replays its own snapshots, to read their lists of files. */
 const REPLAY_PLACE = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
 
 export class BackupRound {
@@ -50,7 +50,7 @@ export class BackupRound {
   #sourceArchive: ArchiveSession | undefined;
   #hasCheckedFiles = false;
 
-  /** @param endpoints in the order in which to try them. */
+  /** @param endpoints the consensus endpoints of the members, in the order in which to try them. */
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
     this.#dependencies = dependencies;
     this.#archive = archive;
@@ -106,7 +106,8 @@ export class BackupRound {
 
   *#query(endpoints: readonly string[]): Task<BackupSource> {
     const { config, counters, emit, enter, platform } = this.#dependencies;
-    // Read before the query, so that a deadline that a tool sets later causes another query.
+    // Set the next deadline before the query, and not after it. If a tool sets the deadline during the query, its value
+    // then stays, and causes another query.
     counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);
@@ -141,7 +142,8 @@ export class BackupRound {
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
     if (stored !== undefined) {
-      // This replaces a file that the operator has deleted because it was damaged.
+      // The snapshot is already stored, but its files are checked. This replaces a file that the operator has deleted
+      // because it was damaged.
       const lists = yield* this.#storedLists(stored);
       yield* this.#copyFiles(from, lists, lists);
       return;
@@ -153,8 +155,8 @@ export class BackupRound {
       yield* this.#copyFiles(from, wanted, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
     }
     this.#hasCheckedFiles = true;
-    // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes
-    // the set.
+    // Add the copies to the recording log at once, so that a later failure does not cause a second copy. The consensus
+    // module's entry comes last, because it marks the set as complete.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
     }
@@ -162,7 +164,10 @@ export class BackupRound {
     counters.snapshots.increment();
   }
 
-  /** A damaged snapshot in the backup must not keep it from getting newer ones. */
+  /**
+   * Reads the lists of files from a snapshot in the backup. A read error is only a warning, because a damaged snapshot
+   * must not keep the backup from getting newer ones.
+   */
   *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
     try {
       return yield* readFileLists(this.#archive, REPLAY_PLACE, set);
@@ -173,7 +178,10 @@ export class BackupRound {
     }
   }
 
-  /** Files are equal on all members, so the others help out if the source has a damaged one. */
+  /**
+   * Copies the files of the services. All members have the same files, so if the source's copy is damaged, another
+   * member's copy is used.
+   */
   *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
     const { config, memberFiles, notice, platform } = this.#dependencies;
     const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
@@ -188,7 +196,10 @@ export class BackupRound {
     this.#hasCheckedFiles = true;
   }
 
-  /** They are stored before the log that they have committed, so that no restore finds that log with fewer voters. */
+  /**
+   * Stores the member configuration. This happens before the log that these members have committed is copied, so that a
+   * restore never pairs that log with a configuration of fewer voters.
+   */
   #storeMembers(configuration: MemberConfiguration): void {
     const { memberFiles } = this.#dependencies;
     const stored = memberFiles.record.backedUpConfiguration;
@@ -201,7 +212,10 @@ export class BackupRound {
     }
   }
 
-  /** A response names only two terms. `restore` reads all others from the log. */
+  /**
+   * Stores the leadership terms that a response names. These are only two: the term of the snapshots, and the last
+   * term. `restore` reads all other terms from the log.
+   */
   #storeTerms(recordingId: number, response: BackupResponseFields): void {
     const { enter, recordingLog } = this.#dependencies;
     enter('UPDATE_RECORDING_LOG');
@@ -246,11 +260,11 @@ export class BackupRound {
   }
 }
 
-// The running copy of the log: the member's archive replays up to the commit position, and the local archive records
-// that.
+// The running copy of the log. The member's archive replays the log up to the commit position, and the local archive
+// records that replay.
 
 class LiveLog {
-  /** The id in the local archive. Undefined until the first copy has begun. */
+  /** The id of the log's recording in the local archive. Undefined until the first copy has begun. */
   recordingId: number | undefined;
   readonly #dependencies: BackupDependencies;
   readonly #archive: ArchiveSession;
@@ -269,10 +283,15 @@ class LiveLog {
     this.recordingId = dependencies.recordingLog.terms.at(-1)?.recordingId;
   }
 
-  /** @param position undefined for the start of the source. @returns the local recording id. */
+  /**
+   * Starts to copy the log.
+   * @param position the position to copy from; undefined for the start of the source's recording.
+   * @returns the local recording id.
+   */
   *start(source: RecordedLog, position: number | undefined, commitCounterId: number): Task<number> {
     const { aeron, config, enter, platform } = this.#dependencies;
-    // A new session id keeps the data of earlier replays out, also those of an earlier process.
+    // Use a new session id, so that no data of an earlier replay is recorded, even if an earlier process started that
+    // replay.
     const sessionId = (platform.clock.epochMs() + aeron.nextCorrelationId()) | 0;
     enter('LIVE_LOG_RECORD');
     const { channel, recording } = yield* this.#record(sessionId);
@@ -316,9 +335,10 @@ class LiveLog {
   }
 
   /**
-   * Opens a subscription to learn the port. The archive then shares its socket by a tag.
+   * Starts the local recording. It first opens a subscription to learn which UDP port is bound. The archive then shares
+   * that subscription's socket through a channel tag.
    *
-   * @returns the channel to replay to.
+   * @returns the channel to replay to, and the recording.
    */
   *#record(sessionId: number): Task<{ readonly channel: string; readonly recording: Recording }> {
     const { aeron, config, platform } = this.#dependencies;

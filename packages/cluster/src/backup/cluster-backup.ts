@@ -64,7 +64,8 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
   }
 
   /**
-   * Launches a backup. It continues what its directory and its archive have. The cluster need not be running yet.
+   * Launches a backup. It continues from the data that is already in its directory and its archive. The cluster need
+   * not be running yet.
    *
    * @throws ConfigurationError; AeronError ACTIVE_MARK_FILE if the directory is in use; DRIVER_TIMEOUT without a media
    * driver; TIMEOUT without an archive.
@@ -83,13 +84,14 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     return this.#state;
   }
 
-  /** The position up to which the log is copied. 0 until a member sends it. */
+  /** The position up to which the log has been copied. It is 0 until a member sends the log. */
   get logPosition(): number {
     return this.#logPosition;
   }
 
   /**
-   * Resolves after `close`. Rejects if the backup loses its media driver, its archive or its disk. Needs no handler.
+   * Resolves after `close`. Rejects if the backup loses its media driver, its archive or its disk. Ignoring this
+   * promise causes no unhandled rejection.
    */
   get closed(): Promise<void> {
     return this.#running.closed;
@@ -271,7 +273,10 @@ class BackupAgent implements Agent {
     this.#archive.close();
   }
 
-  /** Each round begins with another member, so that one which answers but can't deliver does not block the backup. */
+  /**
+   * The members' endpoints in the order for the next round. Each round begins with a different member, so that a member
+   * that answers but can't deliver does not block the backup.
+   */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;
     const first = this.#roundCount++ % endpoints.length;

@@ -23,7 +23,7 @@ export interface BackupSource {
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
   readonly configuration: MemberConfiguration;
-  /** A Java member sends none. */
+  /** The origin that the member has reported. It is undefined for a Java member, which sends no origin. */
   readonly origin: BackupOriginFields | undefined;
 }
 
@@ -43,7 +43,8 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
         return source;
       }
       problems.push(`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`);
-      // As for a client, it is enough to know one member that runs.
+      // A follower names the leader, so the leader is asked too. Like a client, a backup then needs to know only one
+      // running member.
       const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);
       if (role === 'FOLLOWER' && leader !== undefined && endpoints.includes(endpoint)) {
         candidates.add(leader.consensusEndpoint);
@@ -58,7 +59,11 @@ export function* findSource(dependencies: QueryDependencies, endpoints: readonly
   });
 }
 
-/** @param logPosition see `BackupQuery`. */
+/**
+ * Sends a backup query to one member, and returns that member with its answer.
+ *
+ * @param logPosition see `BackupQuery`.
+ */
 export function* askMember(
   dependencies: QueryDependencies,
   endpoint: string,
@@ -132,12 +137,14 @@ export interface BackupQuery {
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
-  /** Gets the configurations that precede the answers, by the ids of their senders. */
+  /** The query stores here each configuration that arrives before the answer, by the member id of its sender. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** Gets the origin that precedes the answer. */
+  /** The query stores here the origin that arrives before the answer. */
   readonly origins: BackupOriginFields[];
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Asks for the newest snapshots up to this position. By default for the newest of all. */
+  /**
+   * Asks for the newest snapshots up to this log position. By default, the query asks for the newest snapshots of all.
+   */
   readonly logPosition?: number | undefined;
 }
 

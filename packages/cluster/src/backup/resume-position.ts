@@ -50,7 +50,7 @@ export function* resumePosition(
       `the member has a shorter log than the backup: ${details}; if the cluster was restored or seeded, ${ADVICE}`,
     );
   }
-  // A frame begins at the start of each term buffer.
+  // The comparison starts at the beginning of the last term buffer, because a frame is sure to begin there.
   const position = Math.max(own.startPosition, startPosition, end - 1 - ((end - 1) % own.termBufferLength));
   const range = { position, length: end - position };
   if (

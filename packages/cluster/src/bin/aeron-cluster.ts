@@ -119,7 +119,7 @@ async function runNode({
     );
   }
   const properties = { ...sources.properties };
-  // A member that joins must name its endpoints. Those of localhost would make it a member that nobody can reach.
+  // A member that joins gets no default endpoints. With the default, localhost, no other machine could reach it.
   if (!(sources.environment.AERON_CLUSTER_JOIN ?? properties['aeron.cluster.join'])) {
     properties['aeron.cluster.members'] ??=
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));

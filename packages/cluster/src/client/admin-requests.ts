@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The requests of a client to the leader itself: for a snapshot, and about the members. */
+/**
+ * The requests that a client sends to the leader itself, and not to a service: take a snapshot, and list or change the
+ * members.
+ */
 import { AeronError, type Clock, type Duration, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
-/** A change takes one or two elections, and may wait for another change. */
+/**
+ * The default timeout is long, because a change of the members takes one or two elections and may wait for another
+ * change.
+ */
 const MEMBERS_TIMEOUT_MS = 30_000;
 const REPEAT_INTERVAL_NS = 100_000_000;
 
@@ -18,7 +24,7 @@ interface AdminDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly session: () => AeronCluster | undefined;
   readonly nextCorrelationId: () => number;
-  /** Calls `probe` until it returns something. `what` describes the wait after a timeout. */
+  /** Calls `probe` until it returns a value. `what` describes the wait for the text of a timeout error. */
   readonly until: <T>(what: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
 }
 
@@ -26,7 +32,7 @@ export class AdminRequests {
   readonly #dependencies: AdminDependencies;
   /** The last response to each pending request, by correlation id. */
   readonly #responses = new Map<number | bigint, ClusterAdminResponse | undefined>();
-  /** The error of each pending request that must not go on. */
+  /** The error with which a pending request must fail, by correlation id. */
   readonly #failures = new Map<number | bigint, Error>();
 
   constructor(dependencies: AdminDependencies) {
@@ -62,7 +68,8 @@ export class AdminRequests {
   }
 
   /**
-   * A name that is no member's is an error. The removal names the id, so that it can be repeated with the next leader.
+   * Removes a member, or fails if `target` names no member. It first looks up the member's id and then requests the
+   * removal by id, so that the request can be repeated with the next leader.
    */
   async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
     const { clock } = this.#dependencies;

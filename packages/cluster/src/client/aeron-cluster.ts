@@ -53,7 +53,7 @@ const STATES = {
   CONNECTED: ['AWAIT_NEW_LEADER', 'AWAIT_NEW_LEADER_CONNECTION', 'CLOSED'],
   /** The connection to the leader is lost, and the cluster has not named another one yet. */
   AWAIT_NEW_LEADER: ['AWAIT_NEW_LEADER_CONNECTION', 'CLOSED'],
-  /** There is a new leader. It has not taken a message yet. */
+  /** There is a new leader, but it has not accepted a message from this session yet. */
   AWAIT_NEW_LEADER_CONNECTION: ['AWAIT_NEW_LEADER_CONNECTION', 'AWAIT_NEW_LEADER', 'CONNECTED', 'CLOSED'],
   CLOSED: [],
 } as const;
@@ -62,25 +62,30 @@ const STATES = {
 export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LEADER_CONNECTION' | 'CLOSED';
 
 const SEND_ATTEMPTS = 3;
-/** How often a session without a leader calls all members. */
+/** The interval at which a session without a leader sends a keep-alive to all members. */
 export const CALL_INTERVAL_NS = 250e6;
-/** If the session that calls is not polled for this time, another one takes its place. */
+/**
+ * If the session that sends the keep-alives to all members is not polled for this long, a sibling session takes over.
+ */
 const CALLER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
-/** A repeated close notice can have a stream of its own, and overtake the last messages. Then it waits for them. */
+/**
+ * A close notice that has arrived early. A repeated notice can come on a stream of its own, and overtake the session's
+ * last messages. The notice is then held until those messages have been read.
+ */
 interface EarlyClose {
   readonly event: ClusterSessionEvent;
-  /** How far the stream of those messages was read, and when. */
+  /** The position up to which the stream with the last messages has been read. `readNs` is when it last advanced. */
   position: number;
   readNs: number;
 }
 
-/** What the sessions of one Aeron client with one cluster share. See ADR 206. */
+/** The state shared by all sessions that one Aeron client has with the same cluster. See ADR 206. */
 interface Siblings {
-  /** The one that has last called all members. */
+  /** The session that last sent a keep-alive to all members. */
   caller: AeronCluster | undefined;
-  /** The last time at which a new leader contacted one of them. */
+  /** The last time at which a new leader contacted one of these sessions. */
   contactedNs: number;
 }
 
@@ -123,7 +128,10 @@ export class AeronCluster {
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
 
-  /** @param session from `AsyncConnect`. Applications that can wait call `AeronCluster.connect`. */
+  /**
+   * @param session the session that `AsyncConnect` has opened. An application that can await a promise calls
+   * `AeronCluster.connect` instead of this constructor.
+   */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: EgressListener, session: OpenedSession) {
     const { clusterSessionId, leadershipTermId, leaderHeartbeatTimeoutNs } = session;
     this.aeron = aeron;
@@ -207,8 +215,8 @@ export class AeronCluster {
   }
 
   /**
-   * The publication to the leader; undefined while the client has none. Report the results of your own offers: see
-   * `trackIngressResult`.
+   * The publication to the leader, or undefined while the client has none. If you offer to it directly, pass each
+   * result to `trackIngressResult`.
    */
   get ingressPublication(): Publication | undefined {
     return this.isClosed ? undefined : this.#ingress.poll();
@@ -223,8 +231,8 @@ export class AeronCluster {
    * Offers a message to the cluster, without waiting. The message is committed when a quorum has stored it. Only an
    * answer of the service confirms that.
    *
-   * @returns as `Publication.offer`: NOT_CONNECTED also while a new leader or the last messages of a closed session
-   * are awaited, CLOSED after the session has ended.
+   * @returns the same results as `Publication.offer`. The result is also NOT_CONNECTED while the session waits for a
+   * new leader, or for its last messages after a close notice. It is CLOSED after the session has ended.
    */
   offer(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message`, from `offset` on. */
@@ -237,9 +245,9 @@ export class AeronCluster {
   }
 
   /**
-   * Like `offer`, for a message that only reads. The leader gives it to `onQuery` of the service, and the log does not
-   * grow. Where that is not possible, as in a Java cluster, it is an ordinary message. It is linearizable
-   * either way.
+   * Like `offer`, for a message that only reads. The leader passes the message to `onQuery` of the service, and does
+   * not append it to the log. A cluster that can't do that, such as a Java cluster, treats it as an ordinary message.
+   * The query is linearizable either way.
    */
   offerQuery(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message` as a query, from `offset` on. */
@@ -281,8 +289,8 @@ export class AeronCluster {
   }
 
   /**
-   * Asks the cluster for a snapshot. The answer comes to `onAdminResponse` of the listener: it says that the cluster
-   * takes one, not that it is complete.
+   * Asks the cluster for a snapshot. The answer goes to `onAdminResponse` of the listener. That answer says that the
+   * cluster will take a snapshot, not that the snapshot is complete.
    *
    * @returns whether the request was sent.
    */
@@ -298,7 +306,10 @@ export class AeronCluster {
     );
   }
 
-  /** @internal The answer comes to `onAdminResponse`. @returns whether the request was sent. */
+  /**
+   * @internal Sends a request to list or change the members. The answer goes to `onAdminResponse`.
+   * @returns whether the request was sent.
+   */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
     if (this.config.settings.readsStandby) {
       throw onlyQueries();
@@ -360,7 +371,8 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
-      // A new leader contacts its clients in turn. One that gave up meanwhile would cost it a second set of streams.
+      // A new leader contacts its clients one after the other, so the deadline moves on each time it reaches a sibling
+      // session. A client that gave up before its turn would cost the leader a second set of streams.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#siblings.contactedNs + this.#newLeaderTimeoutNs);
       this.#callAllMembers();
     }
@@ -374,7 +386,10 @@ export class AeronCluster {
     return from === this.state ? 0 : 1;
   }
 
-  /** Call it with the result of each offer or claim that you make at `ingressPublication`. */
+  /**
+   * Updates the session's state from the result of an offer or claim. Call it each time you use `ingressPublication`
+   * directly.
+   */
   trackIngressResult(result: number): void {
     if (this.state === 'CONNECTED' && (result === NOT_CONNECTED || result === CLOSED)) {
       this.#awaitNewLeader();
@@ -408,7 +423,8 @@ export class AeronCluster {
 
   #offer(offer: (publication: Publication) => number): number {
     const publication = this.ingressPublication;
-    // The leader would drop a message to a closed session, and open yet another stream for its notice.
+    // Nothing is sent after a close notice. The leader would drop the message, and open yet another stream to repeat
+    // the notice.
     if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#earlyClose !== undefined) {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
     }
@@ -430,7 +446,10 @@ export class AeronCluster {
     return this.state === 'CONNECTED' && !this.#egressImage.isEndOfStream && !this.#egressImage.isClosed;
   }
 
-  /** The wait has a limit, because a client that shares the stream and reads nothing can hold it up for ever. */
+  /**
+   * Handles a held close notice once the session's last messages have been read, or their stream has stalled. The wait
+   * needs a timeout, because another client that shares the stream and reads nothing could block it for ever.
+   */
   #pollEarlyClose(early: EarlyClose): void {
     const nowNs = this.config.platform.clock.nanoTime();
     const { position } = this.#egressImage;
@@ -468,7 +487,8 @@ export class AeronCluster {
     if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;
     }
-    // A cluster that was restored from a backup may have this session, too.
+    // A cluster that was restored from a backup may know this session too, so leaders of other incarnations are
+    // ignored.
     if (this.#known.isForeign(leader.ingressEndpoints)) {
       return;
     }
@@ -505,8 +525,9 @@ export class AeronCluster {
   }
 
   /**
-   * The leader may be alive, and only cut off from its clients. It transfers leadership when it learns that they reach
-   * the followers. The keep-alive names no term, so it does nothing else.
+   * Sends a keep-alive to all members while the session has no leader. The leader may be alive, and only cut off from
+   * its clients. It transfers leadership when it learns that clients reach the followers. The keep-alive names no term,
+   * so it has no other effect.
    */
   #callAllMembers(): void {
     const nowNs = this.config.platform.clock.nanoTime();
@@ -519,7 +540,10 @@ export class AeronCluster {
     }
   }
 
-  /** One session calls for all of its Aeron client. Hundreds would fill its media driver with their publications. */
+  /**
+   * Returns whether this session may send the keep-alives to all members. One session does so on behalf of all its
+   * siblings, because hundreds of sessions would fill the media driver with their publications.
+   */
   #tryBeCaller(nowNs: number): boolean {
     const other = this.#siblings.caller ?? this;
     if (other !== this && other.#members !== undefined && nowNs < other.#callAtNs + CALLER_TIMEOUT_NS) {

@@ -29,9 +29,15 @@ import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
-/** After this time without an answer, the next member is asked. One that starts an election drops requests silently. */
+/**
+ * After this time without an answer, the client asks the next member. A member that starts an election drops requests
+ * silently.
+ */
 const RESPONSE_TIMEOUT_NS = 3e9;
-/** A member of another incarnation may be the only one that answers, for a long time. */
+/**
+ * The pause after a redirect from a member of another incarnation. Such a member may be the only one that answers for a
+ * long time, and the client should not keep asking it at full speed.
+ */
 const STRANGER_PAUSE_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -53,7 +59,7 @@ export interface OpenedSession {
   readonly known: KnownCluster;
   /** @internal */
   readonly paths: EgressPaths;
-  /** -1 if the cluster's version does not send it. */
+  /** The cluster's leader heartbeat timeout, or -1 if the cluster's version does not send it. */
   readonly leaderHeartbeatTimeoutNs: number;
 }
 
@@ -70,7 +76,10 @@ type Answer = { readonly member: ConnectedMember } & (
 
 /** Opens a session without waiting. Call `poll` until it returns the session. */
 export class AsyncConnect {
-  /** @internal If it is set, it gets each TIMEOUT in place of the caller of `poll`, and the attempt goes on. */
+  /**
+   * @internal If this handler is set, it receives each TIMEOUT error. `poll` then does not throw the error, and the
+   * attempt continues.
+   */
   onTimeout: ((error: AeronError) => void) | undefined;
   /** @internal Whether the session is to outlive a blocked event loop. Set it before the first `poll`. */
   mayBlock = false;
@@ -84,7 +93,8 @@ export class AsyncConnect {
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
   /**
-   * What has happened so far. Each thing counts as progress once, so that members can't keep a client busy for ever.
+   * The milestones that this attempt has reached. Each milestone restarts the timeout only once, so that members can't
+   * keep a client busy for ever.
    */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the member that it asked. */
@@ -92,7 +102,7 @@ export class AsyncConnect {
   #session: OpenedSession | undefined;
 
   /**
-   * @param replaced the last session of this client, which the cluster may end at once.
+   * @param replaced the previous session of this client, which the cluster may close at once.
    * @param likelyLeader the ingress endpoint to ask before all others.
    */
   constructor(
@@ -117,7 +127,10 @@ export class AsyncConnect {
     return this.#step;
   }
 
-  /** @internal The time at which `poll` has work that no wake-up announces. Connections and answers cause wake-ups. */
+  /**
+   * @internal The time at which `poll` must be called even if no wake-up arrives. New connections and answers cause
+   * wake-ups by themselves.
+   */
   get nextPollNs(): number {
     if (!this.#step.startsWith('AWAIT_')) {
       return RETRY_SOON;
@@ -127,11 +140,11 @@ export class AsyncConnect {
   }
 
   /**
-   * One step.
+   * Advances the attempt by one step.
    *
    * @returns the session once it is open; undefined until then.
    * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT if nothing has advanced for the
-   * message timeout; CLOSED; RegistrationError. Everything is closed then.
+   * message timeout; CLOSED; RegistrationError. After an error, all resources of the attempt are closed.
    */
   poll(): OpenedSession | undefined {
     if (this.#session !== undefined) {
@@ -156,7 +169,7 @@ export class AsyncConnect {
     return this.#session;
   }
 
-  /** Gives up. An open session stays open. */
+  /** Abandons the attempt and frees its resources. If the session has already opened, it stays open. */
   close(): void {
     if (this.#session === undefined) {
       this.#members.close();
@@ -185,16 +198,17 @@ export class AsyncConnect {
       const known = this.#known;
       if (event.code === 'REDIRECT') {
         const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
-        // A standby of another incarnation redirects its reader only because the incarnations differ.
+        // A standby of another incarnation redirects a reading client only because the incarnations differ. Such a
+        // redirect does not show that the member is a voter, so the client tries again.
         if (!mayFollow || (namedIncarnation && known.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
           continue;
         }
       } else if (namedIncarnation) {
-        // A member of another incarnation would have sent the client on.
+        // The member belongs to the client's incarnation, because any other member would have answered with a redirect.
         known.onOwnMemberHeard(member.ingress.endpoint);
       }
-      // A Java leader knows no readers, and opens an ordinary session.
+      // A Java leader does not support the read-only sessions of standbys, and opens an ordinary session instead.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readsStandby) {
         const text = 'the member is no standby, or its service has no onStandbyQuery';
@@ -234,13 +248,17 @@ export class AsyncConnect {
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }
 
-  /** Asks the next member. @returns the answer of any member; undefined if this one has gone or is overdue. */
+  /**
+   * Sends a connect request to the next member.
+   *
+   * @returns the first answer of any member; undefined if the member just asked has disconnected or is overdue.
+   */
   *#requestSession(responseChannel: string, answers: AnswerReader): Task<Answer | undefined, ConnectStep> {
     const member = yield* until('AWAIT_INGRESS_CONNECTED', () => answers.poll() ?? this.#members.next());
     if ('member' in member) {
       return member;
     }
-    // By the same id, a member recognises a request that it is still working on.
+    // A repeated request keeps its correlation id, so that the member recognises a request that it is still working on.
     const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const incarnationId = this.#known.requiredIncarnationId;
     const request = { correlationId, responseChannel, replaced: this.#replaced, incarnationId };
@@ -283,7 +301,7 @@ export class AsyncConnect {
   }
 
   #reach(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
-    // After a redirect, the same steps are taken with the leader.
+    // After a redirect, the client repeats the same steps with the leader, so each step counts as progress once more.
     const milestone = event !== 'REDIRECT' && this.#milestones.has('REDIRECT') ? `${event} again` : event;
     if (!this.#milestones.has(milestone)) {
       this.#milestones.add(milestone);
@@ -336,7 +354,8 @@ class AnswerReader {
     });
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) => {
       if (this.#answer !== undefined) {
-        return ControlledAction.ABORT; // BREAK has ended the poll of one image only
+        // BREAK ended the poll of only one image, so the other images must be stopped here.
+        return ControlledAction.ABORT;
       }
       if (CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
         router.route(buffer, offset, length, header.context as Image);
@@ -359,7 +378,7 @@ class AnswerReader {
     return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
   }
 
-  /** @returns each answer once. */
+  /** Reads the subscription. @returns the next answer, if there is one. No answer is returned twice. */
   poll(): Answer | undefined {
     this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
     const answer = this.#answer;
@@ -367,7 +386,10 @@ class AnswerReader {
     return answer;
   }
 
-  /** A session is bound to the publication that has asked for it. */
+  /**
+   * Removes a pending request and returns its member. It returns undefined if the publication to that member has been
+   * closed, because a session is bound to the publication that asked for it.
+   */
   #take(correlationId: number | bigint): ConnectedMember | undefined {
     const member = this.#pending.get(correlationId);
     this.#pending.delete(correlationId);

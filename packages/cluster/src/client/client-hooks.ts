@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that a higher layer may use of a `ClusterClient` beyond its public API. A layer with its own protocol needs these
- * hooks, and so does one that relays the sessions of other clients. Aeron's cluster client works without them.
+ * The parts of a `ClusterClient` that a higher layer may use beyond the public API. These hooks are for layers that
+ * have their own protocol, or that relay the sessions of other clients. The cluster client itself works without them.
  */
 import type { Envelope, RequestKey } from '@aeron/core/internal';
 import type { AeronCluster } from './aeron-cluster.ts';
@@ -10,8 +10,9 @@ import type { OutageListener } from './connection-status.ts';
 
 export class ClientHooks {
   /**
-   * Like `ClusterClient.request`, but it has no defaults, and does not yield to the event loop. If the limits have an
-   * `itemLength`, the message is an item for the envelope, and the promise resolves with what the envelope unpacks.
+   * Like `ClusterClient.request`, but without defaults, and it does not yield to the event loop. If the limits have an
+   * `itemLength`, the message is an item that shares an envelope with other requests (see `useEnvelope`). The promise
+   * then resolves with the answer that the envelope unpacks for this item.
    */
   readonly addRequest: ClientPoller['addRequest'];
   readonly #poller: ClientPoller;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Does the work of a `ClusterClient` in the event loop. It sends what waits, and passes what arrives to the pending
- * requests, the loops over `messages()` and the listeners. `ClusterClient` documents the calls of the same names.
+ * Does the work of a `ClusterClient` in the event loop. It sends queued messages. It passes incoming messages to the
+ * pending requests, the loops over `messages()` and the listeners. Methods with the same name as in `ClusterClient` are
+ * documented there.
  */
 
 import type { EventEmitter } from 'node:events';
@@ -44,7 +45,10 @@ import { MessageQueues } from './message-queue.ts';
 /** The part of `ClusterClient` through which its poller emits events. */
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
-/** The client's turn for its first attempt to connect, and the way to get one for each later attempt. */
+/**
+ * Supplies a client's permissions to connect: `turn` is for the first attempt, and `takeTurn` gets one for each later
+ * attempt.
+ */
 export type ConnectTurnSource = { readonly turn: ConnectTurn } & Pick<ClusterLinkListener, 'takeTurn'>;
 
 export class ClientPoller {
@@ -108,7 +112,8 @@ export class ClientPoller {
       keyOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.link.offer(message, isQuery),
-      // A query that may have blocked a leader is not repeated. A query to a standby can't do that, so it is exempt.
+      // A query that may have blocked a leader is not repeated. A query to a standby can't block a leader, so it is
+      // exempt from that rule.
       leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.link.leaderSeenNs),
       obstacle: () => this.#obstacle(),
       maxLength: () => this.link.maxMessageLength,
@@ -144,12 +149,15 @@ export class ClientPoller {
     return session && sessionInfo(session);
   }
 
-  /** Polls soon, because the application now waits for something else. */
+  /** Schedules a poll soon. Call it when the application begins to wait for something new. */
   wake(): void {
     this.#runner.wake();
   }
 
-  /** Waits for the first session. It ignores timeouts of attempts until `isOverdue`, and throws any other error. */
+  /**
+   * Waits for the first session. Timeouts of attempts are ignored until `isOverdue` returns true. Any other error is
+   * thrown at once.
+   */
   untilConnected(isOverdue: () => boolean, signal: AbortSignal | undefined): Promise<ClusterSessionInfo> {
     return this.#until(
       () => 'a session with the cluster',
@@ -292,7 +300,7 @@ export class ClientPoller {
 
   #onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number): ControlledAction {
     if (this.#isHeldBack()) {
-      return ControlledAction.ABORT; // delivered again when the loop has made room
+      return ControlledAction.ABORT; // the message is delivered again when the loop has made room
     }
     if (this.#queues.size > 0 || this.requests.size > 0 || this.#events.listenerCount('message') > 0) {
       const data = Buffer.allocUnsafe(length);

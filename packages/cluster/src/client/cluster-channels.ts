@@ -5,7 +5,7 @@ import { ConfigurationError, type Platform } from '@aeron/core/internal';
 import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
-/** Hosts at which client and member find each other only if they share a machine. */
+/** Matches loopback endpoints, which work only if client and member run on the same machine. */
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+|\[::1\]):/;
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
 /** Java Aeron's default. */
@@ -15,11 +15,14 @@ const EGRESS_STREAM_ID = 102;
 export interface ClusterChannels {
   readonly ingress: string;
   readonly egress: string;
-  /** The setting, or the id that was chosen for this client. */
+  /** The configured stream id, or else the id that was chosen for this client. */
   readonly egressStreamId: number;
-  /** Undefined if `ingress` reaches the cluster as it is. */
+  /** The ingress endpoints of the members. It is undefined if the `ingress` channel alone reaches the cluster. */
   readonly endpoints: IngressEndpoints | undefined;
-  /** By the ingress endpoint of their member. Empty if the client opens no paths. */
+  /**
+   * The reply endpoint of each member, keyed by the member's ingress endpoint. It is empty if the client opens no paths
+   * to reply endpoints.
+   */
   readonly replyEndpoints: ReadonlyMap<string, string>;
 }
 
@@ -47,9 +50,11 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
   if (replyEndpoints.size > 0 && !hasOwnPort) {
     throw new ConfigurationError(`replyEndpoints need a UDP egress channel with port 0: egressChannel=${egress}`);
   }
-  // A client with paths listens on all interfaces, and a member may call its private address in another network.
+  // A client that uses reply endpoints can't assume that its address is unique. It listens on all interfaces, and may
+  // receive what a member sends to the same private address in another network.
   const isAlone = hasOwnPort && replyEndpoints.size === 0;
-  // On a shared stream, a client that stops reading would hold up the answers to all. Applications use low ids.
+  // On a shared stream, a client that stops reading would hold up the answers to all others. So a client that may share
+  // its address picks a random stream id. The id is high, because applications use low ids.
   const { egressStreamId = isAlone ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
   return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
 }
@@ -82,8 +87,8 @@ function egressChannel(given: string | undefined, ingress: ChannelUri, targets: 
 }
 
 /**
- * Advice for a client that gets no answer. A loopback address is not rejected at once, because a member's name may
- * resolve to this machine.
+ * Returns advice for the error text of a client that gets no answer. A loopback egress address causes only advice, and
+ * is not rejected at the start, because a member's host name may resolve to this machine.
  */
 export function egressAdvice({ egress, endpoints, replyEndpoints }: ClusterChannels): string {
   if (replyEndpoints.size > 0) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options for connecting to a cluster: the settings of cluster-client-settings.ts, and objects. */
+/**
+ * The options for connecting to a cluster: the settings of cluster-client-settings.ts, plus the options whose values
+ * are objects or functions.
+ */
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
@@ -49,7 +52,8 @@ export interface ClusterWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Default: the message timeout. For a request, that begins anew with each answer to an earlier one of this client.
+   * How long the call may wait. The default is the message timeout. For a request, this default timeout restarts
+   * whenever an earlier request of this client is answered.
    */
   readonly timeoutMs?: Duration | undefined;
 }
@@ -57,8 +61,9 @@ export interface ClusterWaitOptions {
 /** The options of a request. */
 export interface ClusterRequestOptions extends ClusterWaitOptions {
   /**
-   * Whether the service may handle the message twice without harm. Then it is sent again if the leader or the session
-   * has changed before the answer came. Default false: a message that was lost with the old leader ends in a TIMEOUT.
+   * Whether the service may handle the message twice without harm. If so, the client sends the message again when the
+   * leader or the session changes before the answer arrives. The default is false, and a message that was lost with the
+   * old leader then ends in a TIMEOUT.
    */
   readonly isRepeatable?: boolean | undefined;
   /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */

@@ -39,7 +39,7 @@ import type { ClusterMessage } from './egress-stream.ts';
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
-  /** For higher layers. @internal */
+  /** The hooks that higher layers use beyond the public API. @internal */
   readonly hooks: ClientHooks;
   readonly #poller: ClientPoller;
   #closing: Promise<void> | undefined;
@@ -54,7 +54,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.config = config;
     this.#poller = new ClientPoller(config, aeron, keyOf, turns, this);
     this.hooks = new ClientHooks(this.#poller);
-    // `newListener` fires before the listener is added. Once added, a `message` listener keeps the process alive.
+    // A `message` listener keeps the process alive, so the poller must notice new listeners. The wake-up is deferred,
+    // because `newListener` fires before the listener is added.
     (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#poller.wake()));
   }
 
@@ -218,16 +219,16 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The messages of the cluster, from now on.
+   * Iterates over the messages that arrive from the cluster from now on.
    *
    *     for await (const message of client.messages()) …
    *
-   * While the loop does not take them, the cluster holds them back. While a request waits for its answer, up to 8,192
-   * messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for `message`
-   * are dropped.
+   * While the loop does not take messages, the cluster holds them back. While a request waits for its answer, up to
+   * 8,192 messages or 16 MiB are read ahead. Messages that arrive while there is neither a loop nor a listener for
+   * `message` are dropped.
    *
-   * @param options with a signal, the loop rejects with its reason when it fires. Otherwise it ends when the client is
-   * closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
+   * @param options may have a signal. When the signal fires, the loop rejects with the signal's reason. Otherwise the
+   * loop ends when the client is closed, and rejects with CLUSTER_SESSION_LOST when the media driver has gone.
    */
   messages({ signal }: Pick<ClusterWaitOptions, 'signal'> = {}): AsyncIterableIterator<ClusterMessage, undefined> {
     return this.#poller.messages(signal);
@@ -259,9 +260,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Adds a member, which is then started with `join`. It votes as soon as it has caught up, unless it is a `standby`.
-   * Like the other changes, it needs authorisation, may be repeated, and resolves when a quorum has stored it.
-   * After an abort, the change may still happen.
+   * Adds a member to the cluster. Afterwards, start that member with `join`. It votes as soon as it has caught up,
+   * unless it is a `standby`.
+   *
+   * Like every change of the members, this call needs authorisation, may be repeated, and resolves when a quorum has
+   * stored the change. After an abort, the change may still happen.
    *
    * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
    * @throws AeronError CLUSTER with the reason if the cluster refuses; otherwise as `members`.
@@ -298,8 +301,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Waits until all that was offered so far has reached the leader's machine. Only an answer confirms that the cluster
-   * has handled it.
+   * Waits until all messages offered so far have reached the leader's machine. Only an answer confirms that the cluster
+   * has handled a message.
    *
    * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
    */

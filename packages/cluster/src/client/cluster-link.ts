@@ -16,7 +16,10 @@ import type { ConnectTurn } from './connect-turns.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 import { KnownCluster } from './known-cluster.ts';
 
-/** Pause after a service has closed the session. It doubles as long as sessions last less than the longest pause. */
+/**
+ * The first pause before reconnecting after a service has closed the session. The pause doubles each time, as long as
+ * the sessions last less than the longest pause.
+ */
 const FIRST_BACK_OFF_NS = 200_000_000;
 const LONGEST_BACK_OFF_NS = 10e9;
 const POLLS_PER_TURN = 16;
@@ -42,7 +45,8 @@ export interface ClusterClientEvents {
   /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
   leaderChanged: [session: ClusterSessionInfo];
   /**
-   * The session has ended. The cluster may have handled the last messages or not. The client tries to open another one.
+   * The session has ended, and the client tries to open a new one. It is unknown whether the cluster has handled the
+   * last messages.
    */
   sessionLost: [reason: Error];
   /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
@@ -57,14 +61,14 @@ export interface ClusterClientEvents {
 }
 
 export interface ClusterLinkListener extends EgressListener {
-  /** @param cause why the session before was lost; undefined for the first one. */
+  /** A session has opened. @param cause why the previous session was lost; undefined for the first session. */
   onConnected(cause: SessionLossCause | undefined): void;
   /** An attempt to connect has failed, or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
   /** The new session is with another incarnation. Nothing has been sent to it yet. */
   onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
-  /** Asks for a turn to connect again. If the link has to wait for it, the listener then causes a poll. */
+  /** Asks for a turn to connect again. If the link has to wait, the listener triggers a poll when the turn comes. */
   takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
 }
 
@@ -83,14 +87,14 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
   #lastIncarnationId: string | undefined;
-  /** Set if the cause was known when the last session ended. */
+  /** Why the last session was lost. It is set only if the cause was already known when that session ended. */
   #knownCause: SessionLossCause | undefined;
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
   #backOffNs = 0;
 
-  /** @param turn for the first attempt. */
+  /** @param turn the permission for the first attempt to connect. */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
     super(aeron, config);
     this.known = new KnownCluster(config);
@@ -161,7 +165,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     await this.#session?.close();
   }
 
-  /** The time at which `poll` has work that no wake-up announces. */
+  /** The time at which `poll` must be called even if no wake-up arrives. */
   get nextPollNs(): number {
     if (this.#session === undefined) {
       return this.nextConnectNs;
@@ -196,7 +200,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       this.#hasSent = false;
       this.#lastSentNs = nowNs;
     }
-    // Only an accepted message proves that a new leader serves this client.
+    // Only an accepted message proves that a new leader serves this client, so a keep-alive is due at once until the
+    // session is connected.
     const { state } = session;
     const isDue = nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
     this.awaitsLeader = state === 'AWAIT_NEW_LEADER';
@@ -205,7 +210,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     }
   }
 
-  /** The link needs a turn for each attempt. */
+  /** Returns whether the link has a turn to connect, and asks for one if not. Each attempt needs its own turn. */
   protected override mayBeginAttempt(): boolean {
     const turn = this.#turn ?? this.#listener.takeTurn(this.#closed.signal);
     if (!(turn instanceof Promise)) {
@@ -260,14 +265,14 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 }
 
-// The cause of a lost session. While the cluster is silent all causes look the same, so only the next session tells
-// them apart.
+// The cause of a lost session. While the cluster is silent, all causes look the same. So the client can tell the cause
+// only when the next session has opened.
 
 /**
  * The reason why the last session was lost.
  *
- * - `CLUSTER_RESTARTED`: the leader has started since then. A Java leader does not tell that, and gives
- *   `LEADER_CHANGED`.
+ * - `CLUSTER_RESTARTED`: the leader has been restarted since that session. A Java leader does not report this, so the
+ *   cause is then `LEADER_CHANGED`.
  * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
  * - `CONNECTION_LOST`: the leader is the same. The network has failed, or this process was silent for too long.
  * - `CLOSED_BY_SERVICE`: a service has closed the session.

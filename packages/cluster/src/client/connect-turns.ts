@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the clients of one thread connect to a cluster a few at a time. Hundreds at once would all wait for the same
- * media drivers, and none would finish in time. Those that come later ask only the leader. See ADR 206.
+ * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected at once, they would all
+ * wait for the same media drivers, and none would finish in time. Later clients ask only the leader that an earlier
+ * client has found. See ADR 206.
  */
 
 /**
- * The first clients ask all members, which costs several times as much. Each success lets one more connect at a time.
+ * How many clients may connect at once in the beginning. The number is small, because the first clients ask all
+ * members, which costs several times as much as asking the leader. Each success raises the limit by one.
  */
 const FIRST_CONNECTS_AT_ONCE = 2;
 const CONNECTS_AT_ONCE = 16;
@@ -24,23 +26,27 @@ interface Crowd {
 
 /** The permission to connect. */
 export interface ConnectTurn {
-  /** The leader that the client before has just found. */
+  /** The ingress endpoint of the leader, if the previous client has just found it. */
   readonly leaderEndpoint: string | undefined;
   /**
-   * Call it at the first session or error. Idempotent.
+   * Ends the turn. Call it when the attempt has opened a session or has met its first error. Idempotent.
    *
-   * @param leaderEndpoint undefined after an error; empty if the ingress channel alone reaches the cluster.
+   * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the ingress
+   * channel alone reaches the cluster.
    */
   end(leaderEndpoint?: string): void;
 }
 
-/** The queues of one thread. */
+/** The clients of one thread that wait for a turn to connect, in one queue for each cluster. */
 export class ConnectTurns {
   readonly #crowds = new Map<string, Crowd>();
 
   /**
-   * @param cluster tells clusters apart.
-   * @param isOverdue whether the client has used up its time. Then it does not wait behind clients that all fail.
+   * Returns a turn to connect, or a promise of a turn if the client has to wait.
+   *
+   * @param cluster a key that identifies the cluster.
+   * @param isOverdue tells whether the client has used up its time. An overdue client stops waiting if the attempts
+   * ahead of it all fail.
    * @throws the reason of the signal.
    */
   take(cluster: string, isOverdue: () => boolean, signal?: AbortSignal): ConnectTurn | Promise<ConnectTurn> {
@@ -105,7 +111,12 @@ function hasRoom({ activeCount, successCount }: Crowd): boolean {
 const turnsOfThread = new ConnectTurns();
 const turnsOfPlatforms = new WeakMap<object, ConnectTurns>();
 
-/** @param platform of the client's options. Each simulated process has its own. */
+/**
+ * Returns the connect turns of this thread, or of a simulated process.
+ *
+ * @param platform the platform in the client's options, if any. Each simulated process has its own platform, and so its
+ * own turns.
+ */
 export function connectTurnsOf(platform: object | undefined): ConnectTurns {
   if (platform === undefined) {
     return turnsOfThread;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The paths by which the members reach one egress subscription. Its media driver keeps one open to the reply endpoint
- * of each member, so a new leader has its path before it is elected. See ADR 276.
+ * The network paths by which the members reach one egress subscription. The client's media driver keeps a path open to
+ * the reply endpoint of each member. So a new leader already has a path to the client when it is elected. See ADR 276.
  */
 import { RegistrationError, type Subscription } from '@aeron/client';
 import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
@@ -10,7 +10,10 @@ import { newSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
-/** The egress channel for one subscription. Its path id is random, because without keys nothing else protects it. */
+/**
+ * Builds the egress channel for one subscription. The path id is random, because without security keys only the secrecy
+ * of this id protects the path.
+ */
 export function newEgressChannel({ channels, platform }: ClusterClientConfig): string {
   if (channels.replyEndpoints.size === 0) {
     return channels.egress;
@@ -30,7 +33,7 @@ export class EgressPaths {
     this.#known = known;
   }
 
-  /** Call it when the client may have learnt of other members. */
+  /** Opens and closes paths to match the known members. Call it when the client may have learnt of other members. */
   update(): void {
     const before = this.#targets;
     this.#targets = new Set(this.#known.replyEndpoints.values());
@@ -44,7 +47,10 @@ export class EgressPaths {
     }
   }
 
-  /** A Java or C media driver refuses these destinations. The members then call the egress endpoint. */
+  /**
+   * Reports a failure to open or close a path. A Java or C media driver refuses path destinations, and that error is
+   * ignored: the members then send directly to the egress endpoint.
+   */
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
     if (!isUnsupported && !this.#subscription.isClosed) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads what the cluster sends to one session and gives it to a listener. Clients that share an egress channel read
- * each other's messages, too; these are skipped.
+ * Reads the messages that the cluster sends to one session, and passes them to a listener. Clients that share an egress
+ * channel also receive each other's messages, so the messages of other sessions are skipped.
  *
  * @source aeron-cluster/EgressAdapter, aeron-cluster/ControlledEgressAdapter
  */
@@ -44,7 +44,7 @@ export class EgressStream {
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
   readonly #readsStandby: boolean;
-  /** The image of the last message that counted. */
+  /** The last image whose sender passed the identity check, so that the check need not run for each message. */
   #admitted: unknown;
   readonly #assembler: ControlledFragmentAssembler;
   readonly #formerImages = new Set<Image>();
@@ -102,7 +102,10 @@ export class EgressStream {
     return count;
   }
 
-  /** Frees the buffers for the closed images of former leaders. An open one may still bring the rest of a message. */
+  /**
+   * Frees the reassembly buffers of former leaders whose images are closed. An open image keeps its buffer, because it
+   * may still deliver the rest of a fragmented message.
+   */
   onLeaderReplaced(formerImage: Image): void {
     for (const image of this.#formerImages.add(formerImage)) {
       if (image.isClosed) {
@@ -114,7 +117,8 @@ export class EgressStream {
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     if (header.context !== this.#admitted) {
-      // A replica knows all sessions from the log, and must not answer in place of the leader.
+      // Messages from a peer with the role `replica` are ignored. A replica knows all sessions from the log, but must
+      // not answer in place of the leader.
       if (!this.#readsStandby && (header.context as Image).identity.startsWith('replica:')) {
         return ControlledAction.CONTINUE;
       }
@@ -146,7 +150,7 @@ export class EgressStream {
   }
 }
 
-/** A copy of the message. */
+/** Copies the fields of a session event out of its flyweight. */
 export function sessionEventOf(message: SessionEventFlyweight): ClusterSessionEvent {
   const { correlationId, clusterSessionId, leadershipTermId, leaderMemberId, detail } = message;
   const code = eventCodeName(message.code) ?? 'ERROR';
@@ -163,7 +167,7 @@ function adminResponseOf(message: AdminResponseFlyweight): ClusterAdminResponse 
   };
 }
 
-/** A message of the cluster. It belongs to the application. */
+/** A message from the cluster. Its data is a copy, which the application may keep. */
 export class ClusterMessage {
   readonly data: Buffer;
   /** Cluster time at which the service has sent it, in the time unit of the cluster. */
@@ -239,6 +243,9 @@ export interface EgressListener {
   onNewLeader?(leader: NewLeader): void;
   /** The answer to a request for a snapshot. */
   onAdminResponse?(response: ClusterAdminResponse): void;
-  /** A message of another SBE schema, of an extension of the consensus module. It starts with its message header. */
+  /**
+   * Receives a message of another SBE schema, which an extension of the consensus module has sent. The bytes start with
+   * the SBE message header.
+   */
   onForeignMessage?(buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
 }

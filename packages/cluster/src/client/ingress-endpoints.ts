@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The list that says where each member accepts clients: `0=host:port,1=host:port`. Settings and messages of the cluster
- * have it.
+ * The list that says where each member accepts clients: `0=host:port,1=host:port`. This format occurs both in settings
+ * and in messages from the cluster.
  */
 
 /** Endpoints by member id, in the order of the list. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members that a connecting client asks in turn. Their publications stay open while it does, because on a slow
- * machine or network a new one takes longer to connect than the client waits for one member.
+ * The members that a connecting client asks in turn. The publications to all members stay open for the whole attempt.
+ * On a slow machine or network, a new publication would take longer to connect than the client waits for one member.
  */
 import type { Aeron, Publication } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
@@ -9,16 +9,22 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 import { MemberIngress } from './member-ingress.ts';
 
-/** Followers keep redirecting to a dead leader until its heartbeat times out. */
+/**
+ * How long the client asks only the leader that a redirect has named. The limit is needed, because followers keep
+ * redirecting to a dead leader until its heartbeat times out.
+ */
 const REDIRECT_TIMEOUT_NS = 2e9;
-/** How long the given members may take to connect before the client tries an address that was only announced. */
+/**
+ * How long the client waits for the configured members to connect, before it tries an address that it knows only from a
+ * redirect.
+ */
 const GIVEN_FIRST_NS = 250e6;
 /**
- * A member may refuse a stream for good once that has timed out. So one that does not connect is replaced after this
- * time.
+ * A publication that does not connect within this time is replaced, because a member may refuse a stream for good once
+ * the stream has timed out.
  */
 const RENEWAL_NS = 20e9;
-/** A stream that was connected is replaced as soon as it is not. */
+/** The renewal time of a publication that has been connected: it is replaced as soon as it loses its connection. */
 const AT_ONCE = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
@@ -35,14 +41,15 @@ export interface ConnectedMember {
 export class IngressMembers {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  /** The next one to ask is first. */
+  /** The members to ask, in the order in which they will be asked. */
   #candidates: Candidate[];
-  /** The member that a follower has named. No other one is asked until `#redirectEndNs`. */
+  /** The member that a follower has named as the leader. No other member is asked until `#redirectEndNs`. */
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
   /**
-   * The leader's address, if the client was not given that. Behind published ports it leads nowhere, or to another
-   * cluster. So the given members are asked first, because one of them may be the leader by another name.
+   * The leader's address from a redirect, if it is not among the configured addresses. If the cluster runs behind
+   * published ports, this address leads nowhere or to another cluster. So the client first asks the configured members,
+   * one of which may be the leader under another address.
    */
   #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were asked since the client last followed a redirect. */
@@ -63,7 +70,7 @@ export class IngressMembers {
     }
   }
 
-  /** The time at which `next` has work that no wake-up announces. */
+  /** The time at which `next` must be called even if no wake-up arrives. */
   get nextPollNs(): number {
     const times = this.#candidates.map(({ ingress, renewAtNs }) =>
       Math.min(ingress.nextPollNs, renewAtNs === AT_ONCE ? Number.POSITIVE_INFINITY : renewAtNs),
@@ -72,7 +79,8 @@ export class IngressMembers {
   }
 
   /**
-   * The member to ask now, if one takes messages. It then comes last, so that one that never answers is passed over.
+   * Returns the member to ask now, if any member takes messages. That member moves to the end of the queue, so that a
+   * member that never answers does not block the others.
    */
   next(): ConnectedMember | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
@@ -106,7 +114,8 @@ export class IngressMembers {
   /**
    * Follows a redirect: the leader is asked next.
    *
-   * @param list the endpoints of all members. If it lacks the leader's, all of them are asked in turn.
+   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are asked in
+   * turn.
    */
   redirect(list: string, leaderMemberId: number): void {
     const all = parseEndpoints(list);
@@ -126,7 +135,7 @@ export class IngressMembers {
     }
   }
 
-  /** Closes the publications to all members. @param kept stays open. */
+  /** Closes the publications to all members. @param kept a publication that stays open. */
   close(kept?: MemberIngress): void {
     for (const { ingress } of this.#candidates) {
       if (ingress !== kept) {

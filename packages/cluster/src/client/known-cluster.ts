@@ -1,19 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a client has learnt about its cluster: the members, and the incarnation. It outlives the client's sessions, and
- * owns the decision to change to another incarnation. See ADR 227.
+ * What a client has learnt about its cluster: the members and the incarnation. This object outlives the client's
+ * sessions. It also decides when the client changes to another incarnation. See ADR 227.
  */
 import { incarnationIdOf, maxMessageLengthOf } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
-/** A cluster answers again within this time, also after a blackout, when its members wait 10 s for their mark files. */
+/**
+ * The client changes to another incarnation when only members of other incarnations have answered for this long. A live
+ * cluster answers again within this time, even after a power failure, when its members wait 10 s for their mark files.
+ */
 const SILENCE_BEFORE_CHANGE_NS = 20e9;
-/** The address of a member is its reply endpoint, and its ingress has the port that is this much higher. */
+/**
+ * A member's ingress port is this much higher than the port of its address. The address itself is the member's reply
+ * endpoint.
+ */
 const INGRESS_PORT_OFFSET = 2;
 
 export class KnownCluster {
-  /** That of the last session. Undefined before the first one, and for a cluster with Java members. */
+  /**
+   * The incarnation id of the last session. It is undefined before the first session, and for a cluster with Java
+   * members.
+   */
   incarnationId: string | undefined;
   /** The longest message that the log takes, with its session header. It is the same for the whole incarnation. */
   maxMessageLength: number | undefined;
@@ -21,10 +30,11 @@ export class KnownCluster {
   /** The ingress endpoints that the cluster has named last. */
   #learnt: readonly string[] = [];
   /**
-   * The incarnation of each member that has answered with another one since the last session, by its ingress endpoint.
+   * The members that have answered with a foreign incarnation since the last session. It maps the ingress endpoint of
+   * each to its incarnation id.
    */
   readonly #strangers = new Map<string | undefined, string>();
-  /** Since when only such members have answered. */
+  /** The time since which only members of other incarnations have answered. */
   #strangersOnlySinceNs = Number.POSITIVE_INFINITY;
 
   constructor(config: ClusterClientConfig) {
@@ -32,8 +42,8 @@ export class KnownCluster {
   }
 
   /**
-   * The client's options with all known members. Its own endpoints stay, because the cluster may be restored there, and
-   * because a name can stand for any member.
+   * The client's options, extended by the endpoints of all members that it has learnt of. The configured endpoints stay
+   * in the list, because the cluster may be restored at them, and because a host name can stand for any member.
    */
   get config(): ClusterClientConfig {
     const { channels, settings } = this.#config;
@@ -56,19 +66,25 @@ export class KnownCluster {
   }
 
   /**
-   * Where to send to a new leader. The address that it announces may be useless here, but its stream comes from the
-   * address at which this client has reached its reply endpoint.
+   * Returns the ingress endpoint at which this client reaches a new leader. The address that the leader announces may
+   * be unreachable from this client's network. But the leader's stream comes from its reply endpoint as this client
+   * sees it, so the source of that stream is used where possible.
    *
-   * @param source of the leader's stream. It has an unknown port if the leader has called the egress endpoint.
+   * @param source the source address of the leader's stream. If the leader has sent directly to the egress endpoint,
+   * its port matches no reply endpoint.
    */
   ingressOf(announced: string | undefined, source: string): string | undefined {
     const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
     const exact = members.find(([, reply]) => reply === source);
-    // Only the media driver knows the addresses of names.
+    // A reply endpoint with a host name never equals the source, because only the media driver resolves names. In that
+    // case, the port alone identifies the member.
     return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
-  /** The incarnation that the next session must have. Undefined once the client has given up on its own. */
+  /**
+   * The incarnation that the next session must have. It is undefined once the client has given up on its own
+   * incarnation.
+   */
   get requiredIncarnationId(): string | undefined {
     const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
     const isGone =
@@ -89,14 +105,14 @@ export class KnownCluster {
       : `; members of another incarnation answer: ownIncarnationId=${this.incarnationId} others=${strangers}. ${rule}`;
   }
 
-  /** Whether this text of a member names another incarnation than that of the last session. */
+  /** Whether a member's introduction text names an incarnation other than the one of the last session. */
   isForeign(introduction: string): boolean {
     return (
       this.incarnationId !== undefined && (incarnationIdOf(introduction) ?? this.incarnationId) !== this.incarnationId
     );
   }
 
-  /** A member has sent the client on. @returns whether the client may follow it. */
+  /** Notes that a member has answered with a redirect. @returns whether the client may follow the redirect. */
   onRedirect(endpoint: string | undefined, introduction: string): boolean {
     if (!this.isForeign(introduction)) {
       this.onOwnMemberHeard(endpoint);
@@ -108,13 +124,16 @@ export class KnownCluster {
     return this.requiredIncarnationId === undefined;
   }
 
-  /** Any answer counts, also a refusal. */
+  /** Notes that a member of the client's own incarnation has answered. Any answer counts, even a refusal. */
   onOwnMemberHeard(endpoint: string | undefined): void {
     this.#strangers.delete(endpoint);
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;
   }
 
-  /** A leader has opened a session. @param endpoint at which the client has reached it. */
+  /**
+   * Notes that a leader has opened a session.
+   * @param endpoint the endpoint at which the client has reached the leader.
+   */
   onOpened(introduction: string, endpoint = ''): void {
     this.incarnationId = incarnationIdOf(introduction) ?? this.incarnationId;
     this.maxMessageLength = maxMessageLengthOf(introduction);
@@ -122,11 +141,16 @@ export class KnownCluster {
     this.#strangersOnlySinceNs = Number.POSITIVE_INFINITY;
     this.learnMembers(introduction);
     if (this.#learnt.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
-      this.#learnt = []; // the only member's own address adds nothing, and may be useless here
+      // The client already reaches the only member. The address that this member announces adds nothing, and may be
+      // unreachable from here.
+      this.#learnt = [];
     }
   }
 
-  /** A Java leader names no members when it opens a session. Then the last ones stay. */
+  /**
+   * Remembers the members that an introduction lists. A Java leader lists none when it opens a session, and then the
+   * previous list is kept.
+   */
   learnMembers(introduction: string): void {
     const endpoints = [...parseEndpoints(introduction).values()];
     this.#learnt = endpoints.length > 0 ? endpoints : this.#learnt;

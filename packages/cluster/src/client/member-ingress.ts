@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication of a client to one member, or to a cluster that one channel reaches. If the media driver refuses it,
- * for example because a name has no address yet, it is asked again after a pause.
+ * A client's publication to one member, or to a whole cluster if a single channel reaches it. The media driver may
+ * refuse the publication, for example because a host name does not resolve yet. The client then asks the driver again
+ * after a pause.
  */
 
 import type { Aeron, Publication } from '@aeron/client';
@@ -30,8 +31,8 @@ export class MemberIngress {
   #unproven: SessionName | undefined;
 
   /**
-   * @param endpoint of the member; undefined if the ingress channel reaches it as it is.
-   * @param continued the session that goes on with this member.
+   * @param endpoint the member's ingress endpoint; undefined if the ingress channel alone reaches the member.
+   * @param continued the existing session that continues with this member, if any.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
     this.#unproven = isSessionSecret(continued?.correlationId) ? continued : undefined;
@@ -46,15 +47,16 @@ export class MemberIngress {
   }
 
   /**
-   * The time at which `poll` has work that no wake-up announces. It is in the past until the driver has added the
-   * publication.
+   * The time at which `poll` must be called even if no wake-up arrives. It is in the past while the driver is adding
+   * the publication.
    */
   get nextPollNs(): number {
     return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
   }
 
   /**
-   * The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet.
+   * Returns the publication once the driver has added it and the session's secret, if any, has been sent on it. The
+   * publication may not be connected yet.
    */
   poll(): Publication | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Messages for one `for await` loop. It holds a few of them. While it is full the client reads no further, so that flow
- * control reaches the cluster.
+ * A small queue of messages for one `for await` loop. While the queue is full, the client stops reading, so that back
+ * pressure reaches the cluster.
  */
 import type { ClusterMessage } from './egress-stream.ts';
 
@@ -36,7 +36,7 @@ export class MessageQueues {
     return [...this.#queues].some((queue) => queue.isAwaited);
   }
 
-  /** @param signal makes the loop reject with its reason. */
+  /** Opens the queue for a new loop. @param signal when it fires, the loop rejects with the signal's reason. */
   open(signal: AbortSignal | undefined): MessageQueue {
     const onAbort = (): void => queue.end({ reason: signal?.reason });
     const queue = new MessageQueue((ended) => {
@@ -51,7 +51,7 @@ export class MessageQueues {
     return queue;
   }
 
-  /** Whether any queue has no room. Each takes more while the client reads ahead for an answer. */
+  /** Whether any queue is full. A higher limit applies while the client reads ahead to find the answer to a request. */
   isFull(readsAhead: boolean): boolean {
     for (const queue of this.#queues) {
       if (readsAhead ? queue.isAtLimit : queue.isFull) {
@@ -86,8 +86,9 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   #failure: { readonly reason: unknown } | undefined;
 
   /**
-   * @param onEnd called when the loop ends.
-   * @param onTaken called when there may be room again. It returns the promise for the loop.
+   * @param onEnd is called when the loop ends.
+   * @param onTaken is called when the loop asks for a message, so that the queue may have room again. It gets the
+   * promise of that message, and returns the promise that the loop awaits.
    */
   constructor(onEnd: (queue: MessageQueue) => void, onTaken: OnTaken) {
     this.#onEnd = onEnd;
@@ -141,7 +142,8 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   next(): Promise<IteratorResult<ClusterMessage, undefined>> {
-    return this.#onTaken(this.#next()); // only after `#next` is `isAwaited` true, which keeps the process alive
+    // `#next` must run first, because it makes `isAwaited` true, which keeps the process alive.
+    return this.#onTaken(this.#next());
   }
 
   async return(): Promise<IteratorResult<ClusterMessage, undefined>> {

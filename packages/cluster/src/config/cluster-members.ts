@@ -8,7 +8,7 @@
  */
 import { ConfigurationError } from '@aeron/core';
 
-/** Each endpoint is `host:port`. */
+/** The id and the endpoints of one member. Each endpoint is `host:port`. */
 export interface ClusterMember {
   readonly id: number;
   /** The endpoint to which clients send. */
@@ -31,7 +31,7 @@ const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egres
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
-/** A member with an address uses this many ports above that of the address. */
+/** A member that is given by one `host:port` address uses this many UDP ports above the port of that address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
@@ -86,7 +86,10 @@ export function memberWith({ id, endpoints }: { readonly id: number; readonly en
 }
 
 /**
- * @param address `host:port`, for a member whose endpoints are the five ports above that one, or all of its endpoints.
+ * Builds a member from its id and its address.
+ *
+ * @param address either `host:port`, in which case the member's endpoints use the next five ports, or the list of all
+ * its endpoints.
  * @throws ConfigurationError.
  */
 export function memberAt(id: number, address: string): ClusterMember {
@@ -110,7 +113,7 @@ export function addressOf(member: ClusterMember): string {
   return isInRange && formatEndpoints(memberAt(member.id, address)) === endpoints ? address : endpoints;
 }
 
-/** The endpoints that no other member can have. */
+/** The endpoints with a fixed port that this member binds, and that no other member can therefore use. */
 export function boundEndpoints(member: ClusterMember): string[] {
   return formatEndpoints(member)
     .split(',')

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All settings of the consensus module: the groups together, the rules between settings, and the values that follow
- * from others.
+ * All settings of the consensus module. This file joins the groups of settings, checks the constraints between
+ * settings, and computes the values that are derived from other settings.
  *
  * @source aeron-cluster/ConsensusModule.Context
  */
@@ -43,9 +43,9 @@ export type ConsensusModuleSettingsOptions = SettingsOptions<typeof consensusMod
 
 type Settings = SettingsConfig<typeof consensusModuleSettings>;
 
-/** Settings that are unset in the table and follow from others. */
+/** The settings that have no default in the settings table, and whose values are derived from other settings. */
 export interface DerivedModuleSettings {
-  /** Undefined if major versions must be equal. */
+  /** Decides which application versions are compatible. If it is undefined, the major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
   /** Absolute path. */
   readonly aeronDirectoryName: string;
@@ -57,17 +57,18 @@ export interface DerivedModuleSettings {
   /** 10 s unless it is set. */
   readonly leaderHeartbeatTimeoutNs: number;
   /**
-   * The shortest time after which our members give up a silent leader. Equal to the heartbeat timeout if that is set.
+   * The shortest time after which members of this implementation give up on a silent leader. It equals the heartbeat
+   * timeout if the user has set that timeout.
    */
   readonly shortestLeaderTimeoutNs: number;
   /** 60 s unless it is set. */
   readonly startupCanvassTimeoutNs: number;
   /**
-   * Replaces the startup timeout for a member that has a log and no Java peers. It is shorter only if neither
-   * timeout is set.
+   * Replaces the startup canvass timeout for a member that has a log and no Java peers. It is shorter than that timeout
+   * only if the user has set neither the startup canvass timeout nor the heartbeat timeout.
    */
   readonly restartCanvassTimeoutNs: number;
-  /** The members that the settings name. A cluster with data has its own list. */
+  /** The members that the settings name. A cluster that already has data uses its stored list instead. */
   readonly members: readonly ClusterMember[];
   /** This member. */
   readonly member: ClusterMember;
@@ -80,7 +81,10 @@ export type ConsensusModuleConfig = Omit<
 > &
   DerivedModuleSettings;
 
-/** The log continues where its recording ends, so only the module can know these. */
+/**
+ * The log channel must not set these parameters. The log continues where its recording ends, so only the consensus
+ * module can know their values.
+ */
 const LOG_POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'] as const;
 
 const JAVA_HEARTBEAT_TIMEOUT_NS = 10e9;
@@ -99,7 +103,8 @@ const RULES: readonly SettingsRule<Settings>[] = [
 ];
 
 /**
- * Resolves the settings of a member. In small shared memory, the default log has the short terms of the driver.
+ * Resolves the settings of a member. If shared memory is small, the default log channel gets the same reduced term
+ * length as the media driver uses.
  *
  * @throws ConfigurationError with everything that is wrong.
  */
@@ -143,7 +148,10 @@ export function resolveConsensusModuleConfig(
   });
 }
 
-/** A timeout that is set has Aeron's meaning. Only the defaults are shorter among our own members. */
+/**
+ * Derives the election timeouts. A timeout that the user has set means the same as in Java Aeron. Only the defaults are
+ * shorter, and only among members of this implementation.
+ */
 function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   const {
     leaderHeartbeatIntervalNs,
@@ -225,7 +233,7 @@ function ipcProblem(name: string, channel: string): string | undefined {
     : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
 }
 
-/** How late the timers of a member that rests may be. */
+/** The longest time for which an idle member may sleep, and so the most by which its timers may be late. */
 export function longestParkNs({ dormantParkPeriodNs, leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
   return Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs / 2);
 }

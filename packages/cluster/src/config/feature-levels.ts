@@ -15,7 +15,12 @@ export interface SupportedLevels {
 
 export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 1 };
 
-/** @throws AgentTerminationError that says what to do, because other rules would change past results. */
+/**
+ * Checks that this build can run the feature level of the data. Running the rules of another level would change past
+ * results.
+ *
+ * @throws AgentTerminationError that says what to do.
+ */
 export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
   const details = `featureLevel=${featureLevel} build=${build} levels=${oldestLevel}..${newestLevel}`;
   if (featureLevel > newestLevel) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The settings that decide which clients a member admits, and what it lets them do. All members need the same. See
- * ADR 228.
+ * The settings that decide which clients a member admits, and what those clients may do. All members need the same
+ * values. See ADR 228.
  */
 
 const AUTHENTICATORS = ['none', 'custom'] as const;
@@ -15,7 +15,8 @@ interface PolicyRow {
 }
 
 /**
- * Messages between members carry each row as an int32, in this order. Code can't be compared, so only its presence is.
+ * The settings that members compare. Messages between members carry each row as an int32, in this order. Custom code
+ * can't be compared, so a row says only whether there is such code.
  */
 export const POLICY_ROWS = {
   authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
@@ -59,7 +60,10 @@ export function policyDifference(own: MemberPolicy, found: MemberPolicy): string
   return differences.length === 0 ? undefined : differences.join(', and ');
 }
 
-/** The rows that keep clients out. A member that has had one does not start without it by accident. */
+/**
+ * Tells which rows of the policy restrict the access of clients. A member remembers these guards, so that it can't be
+ * restarted without one of them by accident.
+ */
 export function guardsOf({
   authenticator,
   authorisation,

@@ -2,7 +2,7 @@
 /** Settings rows of a member: elections, operation, and standby snapshots. */
 import { boolean, duration, integer, settingsTable, size } from '@aeron/core/internal';
 
-// Settings rows of a member: how it finds a leader, and when it gives one up.
+// Settings rows of a member: how it finds a leader, and when it gives up on a silent leader.
 
 export const electionSettings = settingsTable(
   {

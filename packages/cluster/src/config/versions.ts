@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The versions that members and clients compare: that of the application, and that of the protocol. */
+/** The versions that members and clients compare: the application version and the protocol versions. */
 import { majorVersion } from '@aeron/codecs/internal';
 import { createConfigured } from '@aeron/core/internal';
 
 // The compatibility of application versions.
 
 /**
- * Decides whether this member can use a log, a snapshot or a peer of a version of the application. Versions are
- * major * 65536 + minor * 256 + patch.
+ * Decides whether this member can use a log, a snapshot or a peer that has the application version `foundVersion`.
+ * Versions are major * 65536 + minor * 256 + patch.
  *
  * @source aeron-cluster/AppVersionValidator
  */
@@ -27,8 +27,8 @@ export function acceptsAppVersion(
 }
 
 /**
- * Whether a version may give different results for the same entries. Only a patch release promises the same results. An
- * application's own validator overrides this rule.
+ * Whether `foundVersion` may give other results than this member's version for the same log entries. Only versions that
+ * differ just in their patch number promise the same results. An application's own validator overrides this rule.
  */
 export function hasOtherRules(
   { appVersion, appVersionValidator, isAppVersionStrict }: AppVersionRule,
@@ -37,7 +37,10 @@ export function hasOtherRules(
   return isAppVersionStrict === true && appVersionValidator === undefined && appVersion >> 8 !== foundVersion >> 8;
 }
 
-/** Adds the validator to the settings: the given one, or that of the module which they name. */
+/**
+ * Adds the application version validator to the settings. It is `given`, or else comes from the module that the
+ * settings name.
+ */
 export async function withAppVersionValidator<
   Config extends { readonly appVersionValidatorModule?: string | undefined },
 >(config: Config, given: AppVersionValidator | undefined): Promise<Config> {
@@ -57,8 +60,8 @@ function haveSameMajor(ownVersion: number, foundVersion: number): boolean {
 export const CLUSTER_PROTOCOL_VERSION = (0 << 16) | (3 << 8) | 0;
 
 /**
- * Version of the messages between members: canvass, votes and log positions (1.0.1). They are those of Java
- * Aeron, which is 1.0.0. The patch level tells that the sender stores a term before it reports positions in
- * it.
+ * Version of the messages between members: canvass, votes and log positions (1.0.1). The messages are the same as in
+ * Java Aeron, whose version is 1.0.0. The patch level 1 says that the sender stores a term before it reports positions
+ * in that term.
  */
 export const MEMBER_PROTOCOL_VERSION = (1 << 16) | (0 << 8) | 1;

@@ -2,7 +2,8 @@
 /**
  * The configuration as a member stores it, with the addresses of the members. See ADR 204 and ADR 205.
  *
- * No quorum depends on an address. So a move needs no leader: the address with the higher count of moves wins.
+ * No quorum depends on an address, so a member can move to another address without a leader. If two addresses of a
+ * member conflict, the one with the higher move count wins.
  */
 import { type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
 import { type Configuration, type ConfiguredMember, initialConfiguration } from './configuration.ts';
@@ -16,7 +17,7 @@ export interface ListedMember extends ConfiguredMember {
 
 export type MemberConfiguration = Configuration<ListedMember>;
 
-/** Who a member is, and who the others are. */
+/** A member's own id, and the configuration of its cluster. */
 export interface StoredMembership {
   readonly memberId: number;
   readonly configuration: MemberConfiguration;
@@ -33,16 +34,17 @@ export function isFixed({ changeTermId, members }: MemberConfiguration): boolean
   return changeTermId === NULL_VALUE && members.every(({ moveCount }) => moveCount === 0);
 }
 
-/** The member with this consensus endpoint. */
+/** Finds the listed member that has the same consensus endpoint as the given member. */
 export function memberLike(members: readonly ListedMember[], { consensusEndpoint }: ClusterMember) {
   return members.find((each) => memberWith(each).consensusEndpoint === consensusEndpoint);
 }
 
 /**
- * `base`, with the later addresses that `other` has. Of two moves with the same count, all members choose the same.
+ * Returns `base`, updated with the addresses that are newer in `other`. If two addresses have the same move count, a
+ * tie-break makes all members choose the same address.
  *
- * A move that was requested is part of a change, and must vanish if that change is undone. So between two changes, a
- * member speaks only for its own address.
+ * A requested move is part of a change of the members, and must vanish if that change is undone. So if the two
+ * configurations come from different changes, only the address of `ownerId` is taken from `other`.
  *
  * @param ownerId the member that has stored `other`.
  */
@@ -61,7 +63,7 @@ export function withMovesOf(
   return { ...base, members };
 }
 
-/** The configuration after a member has moved to these endpoints, unless it has them already. */
+/** Returns the configuration with `member` moved to its new endpoints. Nothing changes if it already has them. */
 export function withMove(configuration: MemberConfiguration, member: ClusterMember): MemberConfiguration {
   const endpoints = formatEndpoints(member);
   const members = configuration.members.map((each) =>

@@ -6,7 +6,10 @@ export const MOST_BALLOT_DOUBLINGS = 3;
 const MOST_PAUSE_DOUBLINGS = 16;
 /** A leader that has failed stays the last choice for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
-/** If it is chosen all the same, it bears with its slow disk for this many. */
+/**
+ * If that member is chosen as leader anyway, it does not transfer leadership because of its slow disk for this many
+ * heartbeat timeouts.
+ */
 const LAST_RESORT_TIMEOUTS = 60;
 
 export class Backoff {
@@ -22,8 +25,9 @@ export class Backoff {
   }
 
   /**
-   * A ballot takes several disk writes in a row. If those are slower than a fixed timeout, no ballot ever succeeds. So
-   * the timeout doubles when ballots keep expiring. The first one does not count, because it is usually a split vote.
+   * The time that a ballot may take. A ballot needs several disk writes in a row, and with a fixed timeout and slow
+   * disks no ballot would ever succeed. So the timeout doubles when ballots keep expiring. The first expired ballot
+   * does not count, because it is usually a split vote.
    */
   get ballotTimeoutMs(): number {
     const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MOST_BALLOT_DOUBLINGS);
@@ -43,7 +47,10 @@ export class Backoff {
     return nowMs < this.#degradedUntilMs;
   }
 
-  /** Whether leadership has come back to this member, because the others did even worse. */
+  /**
+   * Whether leadership was transferred back to this member despite its recent failure, because the others did even
+   * worse.
+   */
   isLastResort(nowMs: number): boolean {
     return nowMs < this.#lastResortUntilMs;
   }
@@ -54,7 +61,10 @@ export class Backoff {
     this.#lastResortUntilMs = nowMs + (this.hasFailedAsLeader(nowMs) ? durationMs : 0);
   }
 
-  /** The first retry follows at once. Each further one waits twice as long, because the cause may last. */
+  /**
+   * Pauses the member after a failure. The first retry follows at once. Each further retry waits twice as long as the
+   * one before, because the cause may last.
+   */
   onFailure(nowMs: number): void {
     const { electionStatusIntervalMs, leaderHeartbeatTimeoutMs } = this.#settings;
     const doublings = Math.min(this.#failureCount++, MOST_PAUSE_DOUBLINGS);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides what a member does when it hears the configuration of another one. See ADR 204 and ADR 218. */
+/** Decides what a member does when it receives the configuration of another member. See ADR 204 and ADR 218. */
 import { type MemberConfiguration, withMovesOf } from './addresses.ts';
 import { replaces, votersOf } from './configuration.ts';
 
@@ -16,16 +16,21 @@ export interface Heard {
   readonly senderId: number;
   readonly configuration: MemberConfiguration;
   readonly isCommitted: boolean;
-  /** False if the sender may have its configuration from another cluster. Then it speaks only for its own address. */
+  /**
+   * Whether the sender's configuration is known to belong to this cluster. If not, only the sender's own address is
+   * taken from it.
+   */
   readonly isProven: boolean;
 }
 
 export interface Choice {
   /**
-   * - `keep`: the member stays with its change, and stores the addresses that it has learnt.
-   * - `adopt`: it takes the other change.
-   * - `fork`: it takes the other change, and needs a repair, because its disk has gone back to before that change.
-   * - `removed`, `moved`: it ends.
+   * What the member does:
+   *
+   * - `keep`: it keeps its own configuration, and stores the addresses that it has learnt.
+   * - `adopt`: it takes the sender's configuration.
+   * - `fork`: it takes the sender's configuration, and needs a repair, because its disk has reverted to an older state.
+   * - `removed`, `moved`: it shuts down.
    */
   readonly action: 'keep' | 'adopt' | 'fork' | 'removed' | 'moved';
   readonly configuration: MemberConfiguration;
@@ -45,7 +50,8 @@ export function chooseConfiguration(own: Hearer, heard: Heard): Choice {
   if (entry !== undefined && own.isAt(entry.endpoints)) {
     return { action, configuration };
   }
-  // Until the change is committed, the next leader may undo it. A move within the same change has happened already.
+  // The configuration removes or moves this member. The member ignores an uncommitted change, because the next leader
+  // may undo it. A move within the member's own change has already happened, and so takes effect at once.
   if (action === 'adopt' && !heard.isCommitted) {
     return { action: 'keep', configuration: own.configuration };
   }
@@ -56,16 +62,18 @@ function compareChanges(own: Hearer, { configuration: heard, isCommitted }: Hear
   const { committedTermId, configuration, memberId } = own;
   const isLater = heard.changeTermId > configuration.changeTermId;
   const isFinal = configuration.changeTermId < committedTermId;
-  // Ids are never used again, so such a sender has forgotten a committed change.
+  // Member ids are never reused, so a sender with a lower next id has forgotten a committed change.
   if (isFinal && heard.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // The only voter makes each change itself. It also leads without anybody, so its terms since then are not those of
-  // the cluster, whatever their numbers.
+  // A sole voter makes every change itself, so a later change shows that its disk has reverted to an older state. It
+  // also elects itself alone, so the terms that it has led since then are not the cluster's terms, whatever their
+  // numbers.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
-  // A commit makes the members of its term final. Only a disk that has gone back can contradict that.
+  // A commit in a term makes that term's configuration final. A committed change from before that term can be unknown
+  // to this member only if its disk has reverted to an older state.
   if (isFinal && heard.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

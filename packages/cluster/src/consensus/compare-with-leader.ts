@@ -2,12 +2,12 @@
 /**
  * Decides how a member must change its log before it can follow a leader.
  *
- * The leader names a term of its log, and which one follows it where:
+ * The leader names one term of its log, the term that follows it, and the position at which that next term begins:
  *
  *     leader   1───────────2──────4─────▶      "in my log term 2 is followed by term 4, at position 900"
  *     member   1───────────2────────3──▶       cut at 900, and then take over term 4
  *
- * Two logs that have a term in common are equal up to where it ends in one of them.
+ * If two logs contain the same term, they are equal up to the first position at which that term ends in either log.
  */
 import type { LogTerm, ReadonlyLogTerms } from './log-terms.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
@@ -25,9 +25,12 @@ export type LogDifference =
   | ConflictingSuffix
   /** The rest of the last term is missing. */
   | { readonly type: 'missingEntries'; readonly stopPosition: number }
-  /** The log is complete up to the next term, which ends at `stopPosition`, or at -1 if it is the leader's own. */
+  /**
+   * The log is complete up to the start of `term`, which is missing. That term ends at `stopPosition`, which is -1 if
+   * it is the leader's current term.
+   */
   | { readonly type: 'missingTerm'; readonly term: LogTerm; readonly stopPosition: number }
-  /** The message doesn't say: it was meant for a member with another log. */
+  /** The leader's message does not show the difference, because it was meant for a member with another log. */
   | { readonly type: 'unknown' };
 
 const NO_DIFFERENCE: LogDifference = { type: 'none' };
@@ -44,7 +47,8 @@ export function compareWithLeader(
   }
   const later = terms.next(logLeadershipTermId);
   const commonEnd = later?.termBaseLogPosition ?? appendPosition;
-  // The message shows only that the leader lacks the terms between the two that it names.
+  // The message shows only that the leader has no terms between the two that it names. It says nothing about the
+  // member's terms outside that range.
   if (terms.lastTermId >= nextLeadershipTermId || beginAtDifferentPoints(terms, leader)) {
     return UNKNOWN;
   }
@@ -63,8 +67,8 @@ export function compareWithLeader(
 }
 
 /**
- * A member that began with another one's snapshot does not know the terms before it. That does not mean that the logs
- * differ.
+ * Whether the two logs begin at different points. A member that started from another member's snapshot does not know
+ * the terms before that snapshot. These missing terms do not mean that the logs conflict.
  */
 function beginAtDifferentPoints(
   terms: ReadonlyLogTerms,
@@ -86,8 +90,8 @@ function conflictingSuffix(position: number, leadershipTermId: number): LogDiffe
 }
 
 /**
- * A Java leader also names terms that it does not have, as empty ones. If such a term would
- * begin after the cut, it goes too.
+ * Returns the last term to keep when the log is cut at `position`. A Java leader also names terms that it does not
+ * have, as empty terms. If such a term begins after the cut in this member's log, it is removed too.
  */
 function lastTermBefore(terms: ReadonlyLogTerms, leadershipTermId: number, position: number): number {
   let last = leadershipTermId;

@@ -8,10 +8,13 @@
 import { NULL_VALUE } from './messages.ts';
 import { quorumSize } from './quorum.ts';
 
-/** In the order of their codes on the wire. */
+/** The roles of members. The index of a role is its code on the wire. */
 export const MEMBER_ROLES: readonly MemberRole[] = ['voter', 'learner', 'standby'];
 
-/** Only a `voter` votes and leads. A `learner` becomes one when it has caught up. A `standby` stays what it is. */
+/**
+ * Only a `voter` votes and leads. A `learner` becomes a voter when it has caught up. A `standby` is never promoted
+ * automatically.
+ */
 export type MemberRole = 'voter' | 'learner' | 'standby';
 
 export interface ConfiguredMember {
@@ -19,15 +22,19 @@ export interface ConfiguredMember {
   readonly role: MemberRole;
 }
 
-/** The rules pass on further fields of the members, such as their addresses, without reading them. */
+/**
+ * The members of a cluster. An entry may have further fields, such as addresses, which the consensus rules pass on
+ * without reading.
+ */
 export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember> {
   /** The latest term whose leader is known to have had these members. */
   readonly termId: number;
   /**
-   * The term that has ended with the change to these members; -1 for the initial members. It identifies ids and roles.
+   * The term whose end introduced this set of members, or -1 for the initial members. Configurations with the same
+   * `changeTermId` have the same member ids and roles.
    */
   readonly changeTermId: number;
-  /** All lower ids have been used. */
+  /** The id for the next new member. All lower ids have been used. */
   readonly nextMemberId: number;
   /** In the order of their ids. */
   readonly members: readonly Entry[];
@@ -38,14 +45,17 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
   return { termId: NULL_VALUE, changeTermId: NULL_VALUE, nextMemberId, members };
 }
 
-/** Whether a member with `own` must take `other`. A later leader that has kept the old members undoes a change. */
+/**
+ * Whether a member must replace its configuration `own` with `other`. The later term wins, so a change is undone if a
+ * later leader has kept the old members.
+ */
 export function replaces(other: Configuration, own: Configuration): boolean {
   return (
     other.changeTermId !== own.changeTermId && (other.termId - own.termId || other.changeTermId - own.changeTermId) > 0
   );
 }
 
-/** The members that count for a quorum, as one member sees them. Whatever needs a majority takes it from here. */
+/** The members that count for a quorum, as one member sees them. All code that needs a majority takes it from here. */
 export interface Voters {
   readonly ids: readonly number[];
   readonly otherIds: readonly number[];

@@ -54,13 +54,22 @@ export interface ConsensusView {
   /** The reason why the member is not ready, apart from its election state. */
   readonly problem: string | undefined;
   readonly voters: Voters;
-  /** Whether this member knows that a quorum has stored its configuration. Then no election can undo that. */
+  /**
+   * Whether this member knows that a quorum has stored its configuration. If so, no election can undo the
+   * configuration.
+   */
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that it has heard lately, and that have caught up. */
   readonly followerIdsInStep: readonly number[];
-  /** On a leader: what the slowest voter that reads the live log has recorded. Infinity if there is none. */
+  /**
+   * On a leader: the recorded position of the slowest voter that reads the live log. It is Infinity if there is no such
+   * voter.
+   */
   readonly slowestVoterPosition: number;
-  /** The disks of the voters among them, and of those that catch up with little room. */
+  /**
+   * On a leader: the disk levels of the voters in `followerIdsInStep`, and of active voters that are behind and low on
+   * disk space.
+   */
   readonly followerDisks: readonly MemberDisk[];
   /** For how long this member has led or followed; 0 during an election. */
   readonly settledMs: number;
@@ -97,7 +106,7 @@ export function createConsensusRules(settings: ConsensusSettings, recovered: Rec
 
 export class ConsensusRules implements ConsensusView {
   readonly #member: Member;
-  /** The last report since the log was opened. */
+  /** The last progress report since the log was opened. */
   #progress: LogProgress | undefined;
 
   constructor(member: Member) {
@@ -174,7 +183,7 @@ export class ConsensusRules implements ConsensusView {
   get isConfigurationCommitted(): boolean {
     const { configuration, electionState, log } = this.#member;
     const { lastBasePosition, lastTermId } = log.terms;
-    // A change has the term that it ends, but is committed only by the next one.
+    // A change of the members carries the id of the term that it ends, but only the next term commits it.
     const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
     return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
   }
@@ -224,7 +233,8 @@ export class ConsensusRules implements ConsensusView {
       const rules = rulesOf(member);
       rules.enter?.(member);
       if (member.stateCount === stateCount && this.#progress !== undefined) {
-        // The adapter reports progress only once, and the previous state may have ignored it.
+        // The last progress report is repeated for the new state. The adapter sends each report only once, and the
+        // previous state may have ignored it.
         rules.logProgress?.(member, this.#progress);
       }
     }
@@ -284,7 +294,10 @@ function observe(member: Member, input: Input): void {
 
 // The invariants that hold for a member after each step. ADR 54 derives the safety of the cluster from them.
 
-/** Runs before the effects of the step are carried out, so a member that breaks a rule ends before it does harm. */
+/**
+ * Checks the invariants. It runs before the effects of the step are carried out, so a member that breaks an invariant
+ * stops before it does harm.
+ */
 function checkInvariants(member: Member): void {
   const invariant = brokenInvariant(member);
   if (invariant !== undefined) {

@@ -2,22 +2,25 @@
 /** How full the disk of a member is, and what follows for the cluster. See ADR 259. */
 
 export const DISK_OK = 0;
-/** Less than the reserve is free. Nothing may grow. */
+/** The free space is less than the disk reserve. No data may grow. */
 export const DISK_LOW = 1;
-/** Next to nothing is free. That is only for deleting. */
+/** Almost no space is free. The remaining space may be used only to delete data. */
 export const DISK_EXHAUSTED = 2;
 
 export type DiskLevel = typeof DISK_OK | typeof DISK_LOW | typeof DISK_EXHAUSTED;
 
 /**
- * A level enters the log as a timer event with one of these ids, which every Java member and tool can read.
- * Only a service with typed calls gets them, and its own timers have other ids.
+ * A disk level enters the log as a timer event with one of these ids, so that every Java member and tool can read the
+ * entry. Only a service with typed calls receives these events, and its own timers have other ids.
  */
 export const DISK_LEVEL_TIMER_IDS: readonly [number, number, number] = [-100, -101, -102];
 
-/** A disk with less than this fraction of the reserve is exhausted. */
+/** A disk is exhausted if its free space is less than this fraction of the disk reserve. */
 export const EXHAUSTED_FRACTION = 1 / 16;
-/** A level ends only with this much more, or each snapshot could change it. */
+/**
+ * A disk leaves a level only when its free space exceeds the threshold by this factor. Without this hysteresis, each
+ * snapshot could change the level.
+ */
 const RECOVERY_FACTOR = 1 + 1 / 64;
 
 export interface MemberDisk {
@@ -35,10 +38,11 @@ export function diskLevelOf(usableBytes: number, reserveBytes: number, previous:
 }
 
 /**
- * The level of the majority that has the most room.
+ * The worst disk level within the majority of voters that have the most free space.
  *
- * @param disks of the voters that record the log now. The room of one that is down or far behind commits nothing.
- * @returns undefined if they are no majority.
+ * @param disks the disks of the voters that record the log now. A voter that is down or far behind is left out, because
+ * its free space does not help to commit anything.
+ * @returns undefined if these voters are not a majority.
  */
 export function majorityLevelOf(disks: readonly MemberDisk[], quorum: number): DiskLevel | undefined {
   return disks.map(({ level }) => level).sort()[quorum - 1];

@@ -1,25 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that the consensus rules want done. The adapter carries out the effects of a step in their order.
+ * The effects: all actions that the consensus rules can request. The adapter carries out the effects of a step in
+ * order.
  *
- * Effects marked "synced" are on disk before the adapter begins the next one: later messages promise what they say. If
- * one of them fails, the adapter must end the member, because what was promised and what is on disk may differ. Log
- * operations (see inputs.ts) are only begun; their end is an input. They have no time limit of their own: the rules
- * watch the time and answer with `closeLog`.
+ * An effect marked "synced" is on disk before the adapter begins the next effect, because later messages make promises
+ * that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no longer match its
+ * promises.
+ *
+ * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its end as an input. Log
+ * operations have no time limit of their own: the rules watch the time, and cancel an operation with `closeLog`.
  */
 import type { Configuration } from './configuration.ts';
 import type { ClusterActionName } from './inputs.ts';
 import type { MemberMessage } from './messages.ts';
 import type { ElectionState, ModuleState, Role } from './states.ts';
 
-/** Sends without waiting. A message that can't be sent is dropped; the rules repeat what matters. */
+/**
+ * Sends a message without waiting. A message that can't be sent is dropped, and the rules repeat the important
+ * messages.
+ */
 export interface Send {
   readonly type: 'send';
   readonly memberId: number;
   readonly message: MemberMessage;
 }
 
-/** Synced. Raises the candidate term in node-state.dat: this member votes in no term up to this one again. */
+/**
+ * Synced. Raises the candidate term in node-state.dat. This member will never again vote in this term or an earlier
+ * one.
+ */
 export interface StoreCandidateTerm {
   readonly type: 'storeCandidateTerm';
   readonly candidateTermId: number;
@@ -27,17 +36,19 @@ export interface StoreCandidateTerm {
 }
 
 /**
- * Synced. Adds an open term to recording.log and closes the one before it at `termBaseLogPosition`. Terms that the log
- * does not have are filled in as empty ones for the sake of other tools.
+ * Synced. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Terms that the log
+ * has skipped are filled in as empty terms, for the sake of other tools.
  *
- * The first term of a log that has no recording yet may wait for it: the adapter stores the term when the recording
- * exists, and before it reports `logJoined` or any progress. Until then the log is empty, so the term protects nothing.
+ * If the log has no recording yet, the adapter may delay storing the first term until the recording exists. It must
+ * store the term before it reports `logJoined` or any progress. The delay is safe, because the log is empty until then.
  */
 export interface StoreTerm {
   readonly type: 'storeTerm';
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
-  /** It is stored in the same step, if the term is that of the member's leader, or its own. */
+  /**
+   * The configuration to store together with the term. It is set if the member leads this term or follows its leader.
+   */
   readonly configuration?: Configuration;
 }
 
@@ -48,10 +59,12 @@ export interface StoreConfiguration {
 }
 
 /**
- * Log operation. Ends every other one, closes the log's publication, subscriptions and catch-up replays, closes
- * ingress, stops the recording, and rolls back what was appended after `commitPosition` (sessions, timers, service
- * messages). Then, if `truncatePosition` is not -1, synced: cuts the recording there and removes the terms after
- * `truncateTermId` from recording.log. Ends with `logClosed`.
+ * Log operation. Cancels any other log operation. It closes the log's publication, subscriptions and catch-up replays,
+ * closes ingress, and stops the recording. It rolls back what was appended after `commitPosition` (sessions, timers,
+ * service messages).
+ *
+ * Then, if `truncatePosition` is not -1, it cuts the recording there and removes the terms after `truncateTermId` from
+ * recording.log. This part is synced. Ends with `logClosed`.
  */
 export interface CloseLog {
   readonly type: 'closeLog';
@@ -102,10 +115,12 @@ export interface JoinLogAsLeader {
 }
 
 /**
- * Log operation. Subscribes to the log of the leader by its session id, extends the recording, and lets module and
- * services read from `position`. The image must begin exactly there. With `isCatchup` the destination is the catch-up
- * endpoint, which is reported first by `catchupEndpointReady`, and the live log follows with `addLiveLog`; otherwise it
- * is the live log. Ends with `logJoined` or `liveLogMissed`.
+ * Log operation. Subscribes to the leader's log by its session id, extends the recording, and lets module and services
+ * read from `position`. The image must begin exactly at that position.
+ *
+ * Without `isCatchup`, the subscription's destination is the live log. With `isCatchup`, it is the catch-up endpoint,
+ * which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later. Ends with
+ * `logJoined` or `liveLogMissed`.
  */
 export interface JoinLogAsFollower {
   readonly type: 'joinLogAsFollower';
@@ -136,7 +151,10 @@ export interface RemoveCatchup {
   readonly type: 'removeCatchup';
 }
 
-/** On the leader: replays the log from `position` without an end to a follower. An earlier replay to it is stopped. */
+/**
+ * On the leader: starts an open-ended replay of the log to a follower, from `position` on. It stops any earlier replay
+ * to that follower.
+ */
 export interface StartCatchupReplay {
   readonly type: 'startCatchupReplay';
   readonly memberId: number;
@@ -173,7 +191,7 @@ export interface ElectionStateChanged {
 /** The member gives up its leader, or its own leadership. This goes to the error log and the event log. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
-  /** It is part of a leadership transfer, and so no cause for a warning. */
+  /** Whether the election is part of a leadership transfer, and so is no cause for a warning. */
   readonly isPlanned?: boolean;
   readonly reason: string;
 }
@@ -187,8 +205,8 @@ export interface ModuleStateChanged {
 }
 
 /**
- * Appends a ClusterActionRequest. Once it is in the log the adapter reports `clusterActionLogged`; if there is no room,
- * nothing.
+ * Appends a ClusterActionRequest. Once the entry is in the log, the adapter reports `clusterActionLogged`. If the log
+ * has no room, the adapter reports nothing.
  */
 export interface AppendClusterAction {
   readonly type: 'appendClusterAction';
@@ -203,7 +221,7 @@ export interface AppendClusterAction {
  */
 export interface TakeSnapshot {
   readonly type: 'takeSnapshot';
-  /** The member ends after it, so it must not be left to the background. */
+  /** Whether the member stops after this snapshot. If so, the snapshot must not be finished in the background. */
   readonly isLast: boolean;
   readonly leadershipTermId: number;
   readonly logPosition: number;
@@ -230,13 +248,18 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
-/** The member does not transfer leadership, or does not change the members. If it leads, it appends again. */
+/**
+ * A requested leadership transfer or change of the members will not happen. If the member leads, it resumes appending.
+ */
 export interface LeadershipTransferFailed {
   readonly type: 'leadershipTransferFailed';
   readonly reason: string;
 }
 
-/** An alarm: the leader lacks entries that this member knows to be committed. The member keeps them and stays out. */
+/**
+ * An alarm: the leader lacks entries that this member knows to be committed. The member keeps the entries, and does not
+ * follow that leader.
+ */
 export interface TruncationRefused {
   readonly type: 'truncationRefused';
   /** The leader's log has other entries from here on. */
@@ -244,7 +267,10 @@ export interface TruncationRefused {
   readonly reason: string;
 }
 
-/** The members that the leader still hears have confirmed less than is committed, so commits wait for one of them. */
+/**
+ * The quorum of members that the leader still hears has confirmed less than the commit position. Further commits must
+ * wait until a lagging member has caught up.
+ */
 export interface QuorumFellBehind {
   readonly type: 'quorumFellBehind';
   readonly commitPosition: number;

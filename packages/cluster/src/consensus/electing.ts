@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While there is no leader: members compare their logs (CANVASS), a good one campaigns after a random delay (NOMINATE,
- * CANDIDATE_BALLOT), and others vote for it (FOLLOWER_BALLOT).
+ * The states in which there is no leader. Members compare their logs (CANVASS). A member whose log is new enough
+ * campaigns after a random delay (NOMINATE, CANDIDATE_BALLOT), and the others vote for it (FOLLOWER_BALLOT).
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
@@ -83,7 +83,8 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...comparing,
-  // Its failures may have been those of the last leader, and the next one needs its voters.
+  // The member ends its pause, because the last leader may have caused its failures, and the next leader needs its
+  // voters to follow.
   enter: (member) => member.backoff.endPause(),
   tick: (member) => {
     if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
@@ -94,8 +95,9 @@ export const FOLLOWER_BALLOT: StateRules = {
 };
 
 /**
- * Followers lose their leader at the same moment, and a split vote costs a whole ballot. So in a quick failover the
- * newest log goes first, and of equal logs the lowest id. That member waits only until it has heard the others.
+ * How long a member waits before it campaigns. All followers lose their leader at the same moment, and a split vote
+ * costs a whole ballot. So in a quick failover, the member with the newest log campaigns first, and the lowest id
+ * breaks a tie. That member waits only long enough to hear from the others.
  */
 function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers, settings }: Member): number {
   if (!detector.isQuickFailover || backoff.hasBallotExpired) {
@@ -134,8 +136,9 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 }
 
 /**
- * A member campaigns at once if all members would vote for it. It waits for silent members, because they may have a
- * leader or a newer log: for `firstCanvassMs` after a start, and later for the leader timeout.
+ * Whether the member may campaign now. It campaigns at once if all members would vote for it. Otherwise it waits for
+ * the silent members, because they may have a leader or a newer log. The wait lasts `firstCanvassMs` after a start, and
+ * the leader timeout in later elections.
  */
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
@@ -159,20 +162,26 @@ function firstCanvassMs({ log, peers, settings }: Member): number {
   return log.appendPosition > 0 && !peers.hasJava ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
 }
 
-/** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
+/**
+ * Raft's pre-vote: the member starts a new term only if a quorum has no leader and would vote for this member's log.
+ */
 function hasPreVotes(member: Member): boolean {
   return member.peers.voters.filter((peer) => supports(member, peer)).length + 1 >= member.voters.quorum;
 }
 
-/** A peer stops canvassing when it has found a leader, so its support expires. */
+/**
+ * Whether a peer would vote for this member. The support expires if the peer falls silent, because a peer stops
+ * canvassing when it has found a leader.
+ */
 function supports({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
   const isRecent = nowMs - peer.lastHeardMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
   return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
 }
 
 /**
- * A member that has lost data can't judge by its own log. It votes only for a log that is as new as those of all other
- * members. A log that ends before a committed position is damaged, whatever its term.
+ * Whether the member may vote for a log that ends at `end`. A member that has lost data can't judge by its own log, so
+ * it votes only for a log that is at least as new as the logs of all other voters. A log that ends before a committed
+ * position is damaged, and gets no vote whatever its term.
  */
 function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
   const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
@@ -206,7 +215,7 @@ function onVote(member: Member, message: Vote): void {
   if (!isForThis) {
     return;
   }
-  // Java members refuse a repeated request, also if they have agreed to the first.
+  // A granted vote is kept, because Java members refuse a repeated request even if they have granted the first.
   peer.vote = peer.vote === true || message.vote;
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
@@ -240,8 +249,8 @@ function onRequestVote(member: Member, request: RequestVote): void {
   }
 }
 
-// A member without a leader hears from one. These rules decide whether it may follow, and how its log must change
-// first.
+// The rules for a member that has no leader and receives a message from a leader. They decide whether the member may
+// follow, and how its log must change first.
 
 function meetLeader(member: Member, message: NewLeadershipTerm): void {
   const { leadershipTermId, leaderMemberId } = message;
@@ -279,7 +288,7 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
       break;
     case 'none':
       if (member.configuration.termId < leadershipTermId) {
-        // The term came with a snapshot.
+        // The member got this term with a snapshot, so its configuration does not record the term yet.
         member.storeConfiguration({ ...member.configuration, termId: leadershipTermId });
       }
       member.follow(new Follower(message));
@@ -287,14 +296,18 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
   }
 }
 
-/** The earliest term that the member may take part in. Its vote for itself binds it as long as it may win. */
+/**
+ * The earliest term in which the member may follow a leader. Its vote for itself is binding only while it may still win
+ * that ballot.
+ */
 function earliestTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.promisedTermId);
 }
 
 /**
- * The member has promised not to follow this leader, so it can return only in a later term. A refused vote tells our
- * members that term. Java Aeron reacts only to a candidate.
+ * Rejects a leader that the member has promised not to follow. The member can rejoin only in a later term, so it must
+ * cause an election. It tells members of this implementation its term by sending a refused vote. A Java leader reacts
+ * only to a candidate, so in that case the member campaigns.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;
@@ -306,7 +319,10 @@ function rejectLeader(member: Member, leaderMemberId: number): void {
   }
 }
 
-/** A leader lacks committed entries only if disks have lost data unnoticed. This member may have the last copy. */
+/**
+ * Cuts off the entries that the leader does not have, unless they are committed. A leader lacks committed entries only
+ * if disks have lost data unnoticed. This member may then have the last copy, so it keeps them and raises an alarm.
+ */
 function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
   const { leaderMemberId, leadershipTermId } = message;
   const { asElector: elector, effects, log } = member;

@@ -8,7 +8,7 @@ import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;
 const MEMORY_MS = 20_000;
-/** A delay of more timeouts than this was an outage. It says nothing about load. */
+/** A delay that lasts longer than this many timeouts was an outage. It says nothing about load, so it is ignored. */
 const OUTAGE_TIMEOUTS = 2;
 
 export class FailureDetector {
@@ -16,7 +16,9 @@ export class FailureDetector {
   readonly #peers: Peers;
   #heardMs = Number.NEGATIVE_INFINITY;
   #heardTermId: number | undefined;
-  /** The longest delays of this period of `MEMORY_MS`, and of the one before it. */
+  /**
+   * The longest delay in the current period of `MEMORY_MS`. `#earlierDelayMs` is the longest in the previous period.
+   */
   #delayMs = 0;
   #earlierDelayMs = 0;
   #periodStartMs = Number.NEGATIVE_INFINITY;
@@ -49,7 +51,11 @@ export class FailureDetector {
     this.#heardTermId = leadershipTermId;
   }
 
-  /** @param delayMs between two heartbeats, or between two duty cycles of this member. */
+  /**
+   * Records a delay, which may lengthen the timeout.
+   *
+   * @param delayMs the time between two heartbeats, or between two duty cycles of this member.
+   */
   onDelay(nowMs: number, delayMs: number): void {
     if (nowMs - this.#periodStartMs >= MEMORY_MS) {
       this.#periodStartMs = nowMs;

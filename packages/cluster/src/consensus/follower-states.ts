@@ -96,7 +96,8 @@ export const FOLLOWER_CATCHUP: StateRules = {
     onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
     addLiveLog(member);
   },
-  // Under load a reported position never equals the leader's position, so no StopCatchup arrives.
+  // The follower also ends the catch-up by itself. Under load, its reported position never reaches the leader's
+  // position, so the leader sends no StopCatchup.
   localStatus: (member, { receivesLiveLog }) => {
     if (receivesLiveLog && isNearLeader(member)) {
       finishCatchup(member);
@@ -127,7 +128,8 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
-  // The leader does not wait for a follower that it does not need, so it may append while that one subscribes.
+  // The leader does not wait for a follower that the quorum does not need. So the log may have grown while this
+  // follower was subscribing, and the follower must then catch up.
   liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log has gone on'),
   logFailed: (member, { reason }) => {
     member.missedLiveLogTermId = member.leadershipTermId;
@@ -150,8 +152,8 @@ export const FOLLOWER_READY: StateRules = {
 };
 
 /**
- * The services must have applied all of the local log before they join the leader's: it begins where the local one
- * ends.
+ * Lets the services apply the local log, and then moves on to join the leader's log. The services must finish first,
+ * because the leader's stream begins where the local log ends.
  */
 function replay(member: Member): void {
   const { asFollower: follower, effects, log, module } = member;
@@ -187,7 +189,7 @@ function requestCatchup(member: Member): void {
   }
 }
 
-/** Within this distance the live log can retransmit what is missing. */
+/** Whether the member is so close to the leader's position that the live log can retransmit the missing data. */
 function isNearLeader({ asFollower, log, settings }: Member): boolean {
   return log.appendPosition >= asFollower.leaderPosition - settings.liveLogWindow;
 }
@@ -200,7 +202,10 @@ function addLiveLog(member: Member): void {
   }
 }
 
-/** At the merge position, a rejoining member has recovered every entry that it helped to commit. */
+/**
+ * Ends the catch-up once the log has reached the merge position. At that position, a member that had lost its data has
+ * recovered every entry that it helped to commit.
+ */
 function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;
   if (mergePosition !== undefined && member.log.appendPosition >= mergePosition) {

@@ -68,7 +68,10 @@ export function checkLeader(member: Member): boolean {
   return false;
 }
 
-/** Reports an advance in the leader's term at once, because a commit may wait for it. */
+/**
+ * Notes how far the log is recorded. If the log has grown, the member tells the leader at once, because a commit may be
+ * waiting for this report.
+ */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.recordTo(position)) {
     member.log.confirmTo(member.asFollower.leaderCommitPosition);
@@ -77,7 +80,10 @@ export function onRecorded(member: Member, position: number, flags: number): voi
   }
 }
 
-/** Reports how far the log is recorded, in the last term that is stored: the leader counts nothing else. */
+/**
+ * Tells the leader how far the log is recorded. The report names the last term that the member has stored, because the
+ * leader counts a position only if the member has stored the leader's term.
+ */
 export function reportPosition(
   member: Member,
   flags: number,

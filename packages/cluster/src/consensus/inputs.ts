@@ -2,12 +2,12 @@
 /**
  * Everything that the consensus rules learn from outside. The adapter passes one input at a time to
  * `ConsensusRules.step` and then carries out the effects. The rules keep no reference to an input, so the adapter may
- * use an object again.
+ * reuse the object.
  *
  * All positions are positions in the log, in bytes. "Log operation" means one of the long-running effects `closeLog`,
  * `openLogPublication`, `replicateLog`, `replayLog`, `joinLogAsLeader`, `joinLogAsFollower` and `appendTermEvent`. At
- * most one of them runs at a time. `closeLog` ends any other; of an operation that was ended that way the adapter
- * reports nothing more.
+ * most one of them runs at a time. `closeLog` cancels any other log operation, and the adapter reports nothing more
+ * about the cancelled operation.
  */
 
 import type { Configuration } from './configuration.ts';
@@ -81,7 +81,7 @@ export interface ReplayEnded {
   readonly position: number;
 }
 
-/** `joinLogAsFollower` with `isCatchup` has a socket. The leader replays the log to this endpoint. */
+/** `joinLogAsFollower` with `isCatchup` has bound its socket. The leader will replay the log to this endpoint. */
 export interface CatchupEndpointReady {
   readonly type: 'catchupEndpointReady';
   readonly catchupEndpoint: string;
@@ -95,7 +95,10 @@ export interface LogJoined {
   readonly type: 'logJoined';
 }
 
-/** `joinLogAsFollower` has found that the live log is already beyond the local one, and has closed it again. */
+/**
+ * `joinLogAsFollower` has found that the live log starts after the end of the local log, and has closed its
+ * subscription again.
+ */
 export interface LiveLogMissed {
   readonly type: 'liveLogMissed';
 }
@@ -107,9 +110,9 @@ export interface TermEventAppended {
 }
 
 /**
- * A log operation failed, or what it established broke later: the log's recording stopped, its image or publication
- * closed, a port could not be bound. The rules close the log and look for a leader again, after a pause that grows with
- * the number of failures in a row.
+ * A log operation has failed, or something that it set up has broken later. For example, the log's recording stopped,
+ * its image or publication closed, or a UDP port could not be bound. The rules close the log and look for a leader
+ * again, after a pause that grows with the number of failures in a row.
  */
 export interface LogFailed {
   readonly type: 'logFailed';
@@ -118,7 +121,7 @@ export interface LogFailed {
   readonly isEndOfStream: boolean;
 }
 
-/** The archive ended a replay that `startCatchupReplay` began, with an error. */
+/** A replay that `startCatchupReplay` began has ended with an error from the archive. */
 export interface CatchupReplayFailed {
   readonly type: 'catchupReplayFailed';
   readonly memberId: number;
@@ -128,9 +131,9 @@ export interface CatchupReplayFailed {
 export type ClusterActionName = 'SUSPEND' | 'RESUME' | 'SNAPSHOT';
 
 /**
- * A ClusterActionRequest is in the log: appended by this member (the answer to `appendClusterAction`), or read from it
- * as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry before it has
- * carried out the effects.
+ * A ClusterActionRequest is in the log. Either this member has appended it for `appendClusterAction`, or it has read
+ * the entry as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry
+ * before it has carried out the effects.
  */
 export interface ClusterActionLogged {
   readonly type: 'clusterActionLogged';
@@ -170,7 +173,7 @@ export interface Control {
 /** An operator asks the leader to transfer leadership. Either an election or `leadershipTransferFailed` follows. */
 export interface TransferLeadership {
   readonly type: 'transferLeadership';
-  /** -1: the leader chooses. */
+  /** The member that is to lead next, or -1 to let the leader choose. */
   readonly transfereeId: number;
   /** End of what the leader has appended. Its archive may not have all of it yet. */
   readonly logPosition: number;
@@ -181,7 +184,10 @@ export interface ChangeMembers {
   readonly type: 'changeMembers';
   /** The term in which the change was planned. */
   readonly leadershipTermId: number;
-  /** It has at most one voter more or less, and the leader stays a voter. The rules set its terms. */
+  /**
+   * The new configuration. It adds or removes at most one voter, and the leader stays a voter. The consensus rules fill
+   * in its term ids.
+   */
   readonly configuration: Configuration;
   /** See `TransferLeadership`. */
   readonly logPosition: number;
@@ -217,5 +223,8 @@ export type LocalInput =
   | SnapshotEnded
   | Control;
 
-/** A message is passed in as it was received, if its sender is a member, and has the same configuration. */
+/**
+ * Any input of the rules. The adapter passes a message on unchanged, but only if its sender is a member and has the
+ * same configuration.
+ */
 export type Input = LocalInput | MemberMessage;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The special rules for peers that run Java Aeron. Those store a term only after they have joined its
- * log, and can't tell an empty term from a filler. docs/interop.md says which guarantees that weakens.
+ * The special rules for peers that run Java Aeron. A Java member stores a term only after it has joined that term's
+ * log. It also can't tell an empty term from a filler, which is a placeholder for a term that the member never had.
+ * docs/interop.md says which guarantees these differences weaken.
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import type { Input } from './inputs.ts';
@@ -21,7 +22,11 @@ export function identifyPeer({ peers }: Member, input: Input): void {
   }
 }
 
-/** Our members stay with a live leader whoever campaigns. Java members leave it, so all of a mixed cluster do. */
+/**
+ * In a cluster with Java members, leaves the leader when a candidate asks for votes in a later term. Members of this
+ * implementation normally stay with a live leader. Java members leave it, so in a mixed cluster all members do the
+ * same.
+ */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
     leaveForLaterTerm(member, candidateTermId, `member ${candidateMemberId} campaigns in`);
@@ -29,7 +34,8 @@ export function joinMixedBallot(member: Member, { candidateMemberId, candidateTe
 }
 
 /**
- * Our members count once they have stored the leader's term. For a Java member, any prefix of the log must count.
+ * Whether a peer's log position counts for the quorum. A member of this implementation counts once it has stored the
+ * leader's term. A Java member stores the term later, so it counts whenever its log is a prefix of the leader's log.
  */
 export function countsForQuorum({ leadershipTermId, log }: Member, peer: Peer, end: LogEnd): boolean {
   const { logLeadershipTermId, logPosition } = end;
@@ -40,7 +46,10 @@ export function countsForQuorum({ leadershipTermId, log }: Member, peer: Peer, e
   return log.terms.has(logLeadershipTermId) && logPosition <= termEnd;
 }
 
-/** The two terms that a leader names. Java Aeron needs an answer about its own last term, and no empty terms. */
+/**
+ * Chooses the two terms that a leader names in its NewLeadershipTerm to a peer: the term to compare, and the next term.
+ * For a Java peer, the first must be the peer's own last term, and the next term must not be empty.
+ */
 export function termsToName(terms: ReadonlyLogTerms, peer: Peer, peerTermId: number): [number, LogTerm | undefined] {
   let next = terms.next(peerTermId);
   if (!peer.isJava) {
@@ -53,8 +62,9 @@ export function termsToName(terms: ReadonlyLogTerms, peer: Peer, peerTermId: num
 }
 
 /**
- * A Java leader appends its first entry when a quorum has reported a position in its term. A member that
- * has not joined the log by then misses it. Until it has joined, a member therefore reports in an earlier term.
+ * The term in which a follower reports its position. A Java leader appends its first entry as soon as a quorum has
+ * reported a position in its term, and a member that has not joined the log by then misses the entry. So until it has
+ * joined, a follower of a Java leader reports in an earlier term.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
   const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;
@@ -62,8 +72,8 @@ export function termToReport({ asFollower, log, peers }: Member, hasJoined: bool
 }
 
 /**
- * An empty term of Java Aeron may be a filler. If it were stored, it could be taken for the real term of that id.
- * So the member only asks what follows it.
+ * Skips an empty term that a Java leader has named. The term may be a filler, and a stored filler could be mistaken for
+ * the real term with that id. So the member does not store the term, and only asks which term follows it.
  *
  * @returns whether the next term of the message was skipped.
  */

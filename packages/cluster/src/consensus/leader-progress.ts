@@ -17,9 +17,14 @@ import { compareLogs, quorumPosition } from './quorum.ts';
 import type { Progress } from './roles.ts';
 import { failElection } from './start-election.ts';
 
-/** Clients may miss the leader for this many of the timeouts for a silent leader, which grow on slow machines. */
+/**
+ * How long clients may fail to reach the leader before it transfers leadership. The unit is the failure detector's
+ * timeout, which grows on slow machines.
+ */
 const MISSED_CLIENTS_TIMEOUTS = 2;
-/** A restart of the others takes less, so it causes no report. */
+/**
+ * Missing voters are reported only after this time. A restart of the other members is shorter, so it causes no report.
+ */
 const SILENT_VOTERS_MS = 5000;
 
 export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
@@ -27,7 +32,7 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
   if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
     member.onProgress();
   }
-  // Only an active leader reads the messages of clients.
+  // Only an active leader reads the messages of clients, so in other states their silence means nothing.
   if (hasHeardClient || module.state !== 'ACTIVE') {
     leader.missedClients.reset();
   }
@@ -39,7 +44,8 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
-    // Slow service is better than none, so in the end any member will do that clients reach.
+    // If clients have missed the leader for a whole heartbeat timeout, any follower that they reach may take over, even
+    // a degraded one. Slow service is better than none.
     const { durationMs, followerId } = leader.missedClients;
     const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
     transferToFitFollower(member, publishedPosition, weakness, transfereeId);
@@ -47,7 +53,7 @@ export function watchLeadership(member: Member, { hasHeardClient, publishedPosit
   stepDownIfStalled(member);
 }
 
-/** Why another member would lead better, if one would. */
+/** Returns the reason why another member would be a better leader, or undefined if there is none. */
 function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Member): string | undefined {
   if (diskLevel !== DISK_OK) {
     return 'its disk is nearly full';
@@ -60,7 +66,10 @@ function weaknessOf({ asLeader, backoff, detector, diskLevel, nowMs, peers }: Me
   return isHidden ? 'clients reach only the other members' : undefined;
 }
 
-/** Call it when the leader or a follower has recorded more. */
+/**
+ * Compares the speed of the leader's disk with the followers' disks. Call it when the leader or a follower has recorded
+ * more of the log.
+ */
 export function timeDisks({ asLeader: { diskRace, voters }, log, nowMs }: Member): void {
   if (diskRace.isRunning) {
     const withoutLeader = [NULL_VALUE, ...voters.map(({ confirmedPosition }) => confirmedPosition)];
@@ -68,7 +77,10 @@ export function timeDisks({ asLeader: { diskRace, voters }, log, nowMs }: Member
   }
 }
 
-/** A replay may take any time. But the log can have a snapshot, and that needs the disk. */
+/**
+ * Watches a leader's progress while it replays its log. A replay may take any time, so it counts as progress. The
+ * exception is a snapshot entry in the log, where a stalled disk can hold up the leader.
+ */
 export function watchReplay(member: Member): void {
   if (!lagsInSnapshot(member)) {
     member.onProgress();
@@ -82,7 +94,10 @@ export function stepDownIfStalled(member: Member): void {
   }
 }
 
-/** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
+/**
+ * Notes a follower's report. A follower that the quorum needs may be far behind, which is not the leader's failure. So
+ * while that follower advances or is busy, the leader does not count as stalled.
+ */
 export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
   const isAwaited =
     follower.isVoter && follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
@@ -94,8 +109,8 @@ export function onFollowerPosition(member: Member, follower: Progress, position:
 }
 
 /**
- * A degraded member often has the longest log, and would win again. It waits while another one can win, but not for
- * ever.
+ * Whether a degraded member should delay its campaign. Such a member often has the longest log, and would win again. So
+ * it waits for a limited time, as long as another member can win.
  */
 export function defersToOthers(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers, settings } = member;
@@ -143,8 +158,9 @@ function stallReason(member: Member): string {
 }
 
 /**
- * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
- * how long the snapshot should take. Java members don't report it.
+ * Whether the leader is still taking a snapshot that a quorum of followers has finished. A leader appends nothing
+ * during a snapshot, so a stalled disk does not show up as uncommitted entries. Only the followers show how long the
+ * snapshot should take. Java members don't report when they have finished.
  */
 function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
   const isAllCommitted =

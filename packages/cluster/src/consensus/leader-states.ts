@@ -113,8 +113,9 @@ function replay(member: Member): void {
 }
 
 /**
- * A follower that joins after the first entry must catch up by a replay. So the leader waits for its followers, but
- * briefly: slow ones must not delay the cluster.
+ * Appends the first entry of the term, once the followers have had time to join the log. A follower that joins after
+ * this entry must catch up by a replay. The leader waits only briefly, because slow followers must not delay the
+ * cluster.
  */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;

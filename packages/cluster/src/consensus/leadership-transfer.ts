@@ -21,9 +21,15 @@ import type { Progress } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
-/** Members ignore each other while they close their logs, so the first messages of an election are often lost. */
+/**
+ * Election messages are repeated at this short interval during a transfer. The first messages are often lost, because
+ * members ignore each other while they close their logs.
+ */
 const STATUS_INTERVAL_MS = 5;
-/** In an idle cluster a dead follower has the whole log too. */
+/**
+ * A follower counts as active only if it has missed at most this many heartbeats. Its position is no proof of life,
+ * because in an idle cluster a dead follower has the whole log too.
+ */
 export const MISSED_HEARTBEATS_MAX = 3;
 
 /** These rules apply in every election state. */
@@ -35,7 +41,7 @@ export const leadershipTransferRules: Handlers = {
     onLeadershipTransfer(member, message);
     leaveEndedTerm(member);
   },
-  // The ticks of a follower in a steady term can be 100 ms apart.
+  // Progress is checked as well as ticks, because the ticks of a follower in a steady term can be 100 ms apart.
   logProgress: leaveEndedTerm,
   tick: (member) => {
     awaitTransferee(member);
@@ -50,7 +56,10 @@ export function transfereeId({ nowMs, announcedTransfer }: Member): number {
     : NULL_VALUE;
 }
 
-/** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
+/**
+ * Whether the member must wait for the transferee before it campaigns itself. The former leader waits longest, because
+ * the other members may have to wait for a silent member before they can campaign.
+ */
 export function defersToTransferee(member: Member): boolean {
   const { detector, memberId, nowMs, announcedTransfer } = member;
   if (
@@ -71,7 +80,10 @@ export function statusIntervalMs(member: Member): number {
     : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
 }
 
-/** No-op unless this member has just transferred leadership. */
+/**
+ * Sends the LeadershipTransfer message to all members. It does nothing unless this member has just transferred
+ * leadership.
+ */
 export function announceTransfer(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (message?.leaderMemberId === member.memberId && transfereeId(member) !== NULL_VALUE) {
@@ -80,9 +92,9 @@ export function announceTransfer(member: Member): void {
 }
 
 /**
- * No-op unless the leader can transfer leadership now, and a follower would do better.
+ * Transfers leadership if that is possible now and a follower would be a better leader. Otherwise it does nothing.
  *
- * @param transfereeId a follower that does better even if it is degraded, or -1.
+ * @param transfereeId a follower that counts as better even if it is degraded, or -1.
  */
 export function transferToFitFollower(
   member: Member,
@@ -98,8 +110,8 @@ export function transferToFitFollower(
 }
 
 /**
- * The time for the end of the log to be committed. It may have to wait for a running sync of the leader's disk, and
- * then for its own.
+ * How long a transfer waits for the end of the log to be committed. The last entries may have to wait for two syncs of
+ * the leader's disk: one that is already running, and then their own.
  */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
@@ -134,7 +146,10 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
   };
 }
 
-/** Votes and confirmations count only among the members for which they were given, so the member leaves its role. */
+/**
+ * Adopts a newer configuration from another member. The member then leaves its role, because votes and confirmations
+ * count only in the configuration in which they were given.
+ */
 function configurationHeard(member: Member, { configuration }: ConfigurationHeard): void {
   if (!replaces(configuration, member.configuration)) {
     return;
@@ -148,7 +163,8 @@ function configurationHeard(member: Member, { configuration }: ConfigurationHear
     }
     return;
   }
-  // A follower that knows of the change reads its term to the end first. The leader that has made it stays a member.
+  // A follower to which the change was announced does not start an election yet, but first reads its term to the end.
+  // It can do so, because the leader that has made the change stays a member.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
   const isExpected =
     role.name === 'FOLLOWER' &&
@@ -201,8 +217,8 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
 }
 
 /**
- * Degraded members are the last choice. Java members are the second choice, because they ignore a
- * LeadershipTransfer.
+ * The followers to which leadership may be transferred. Healthy members of this implementation are the first choice.
+ * Java members are the second, because they ignore a LeadershipTransfer. Degraded members are the last.
  */
 function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
   const { asLeader, peers } = member;
@@ -240,7 +256,7 @@ function awaitTransferee(member: Member): void {
       return;
     }
     if (weakness !== undefined) {
-      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not give it back
+      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not return leadership
     }
     const cause = weakness === undefined ? '' : `, because ${weakness}`;
     startElection(member, `transfers leadership to member ${transfereeMemberId}${cause}`);
@@ -277,7 +293,10 @@ export function isFinishingTerm(member: Member): boolean {
   return isAnnounced && electionState === 'CLOSED' && transfereeId(member) !== NULL_VALUE;
 }
 
-/** A follower first reads the term to its end. That saves a replay from the archive. */
+/**
+ * Starts an election on a follower once it has read an ended term to its last entry. Reading to the end first saves a
+ * replay from the archive.
+ */
 function leaveEndedTerm(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (

@@ -54,8 +54,8 @@ export const LEADING: StateRules = {
   ...leading,
   tick: (member) => {
     const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
-    // A leader's timeout is longer than that of its followers: they can replace it without its help, unless they still
-    // hear it.
+    // The leader's timeout is longer than the followers' timeout. They can replace the leader without its help, so it
+    // needs to step down only if they still hear it.
     const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
     if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
       sendCommitPosition(member);
@@ -77,7 +77,10 @@ export const LEADING: StateRules = {
   },
 };
 
-/** Tells each peer the new term, and how to reach it from its log. Does nothing until the log publication is open. */
+/**
+ * Tells each peer the new term, and how the peer's log must continue to reach that term. It does nothing until the log
+ * publication is open.
+ */
 export function announceTerm(member: Member): void {
   for (const peer of member.peers.all) {
     sendNewLeadershipTerm(member, peer);
@@ -94,7 +97,10 @@ export function checkQuorum(member: Member, timeoutMs: number): boolean {
   return false;
 }
 
-/** Position that a quorum has confirmed in this term, and this member's own archive has too; -1 if there is none. */
+/**
+ * The position that a quorum has confirmed in this term, but at most the position that the leader's own archive has
+ * recorded. It is -1 if there is none.
+ */
 export function confirmedByQuorum({ asLeader, log }: Member): number {
   const positions = [log.appendPosition];
   for (const { confirmedPosition } of asLeader.voters) {
@@ -103,7 +109,10 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
   return Math.min(log.appendPosition, quorumPosition(positions));
 }
 
-/** Reports once for each commit position. That position itself never falls. */
+/**
+ * Reports that the quorum which the leader still hears has confirmed less than the commit position. It reports once for
+ * each commit position. The commit position itself never falls.
+ */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
   const positions = asLeader.voters.map(({ confirmedPosition, memberId }) =>
@@ -187,7 +196,8 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 }
 
 /**
- * Counts the log position that a member reported in the election. Its earlier confirmations may be lost with its disk.
+ * Sets a follower's confirmed position to the log position that it has reported in the election. Its earlier
+ * confirmations no longer count, because it may have lost them with its disk.
  */
 export function countLog(member: Member, follower: Progress): void {
   const peer = member.peers.get(follower.memberId);
@@ -228,7 +238,7 @@ function onCatchupPosition(member: Member, message: CatchupPosition): void {
   if (follower === undefined || leadershipTermId !== member.leadershipTermId) {
     return;
   }
-  // A follower repeats its request until it receives something.
+  // A follower repeats its request until it receives data, so an identical request must not restart the replay.
   if (follower.catchup?.endpoint !== catchupEndpoint || follower.catchup.position !== position) {
     follower.catchup = { endpoint: catchupEndpoint, position };
     member.effects.push({ type: 'startCatchupReplay', memberId, position, catchupEndpoint });

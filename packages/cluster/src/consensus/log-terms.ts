@@ -12,10 +12,11 @@ export interface LogTerm {
 export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
 
 /**
- * Leaves out the fillers of recording.log, which stand for terms that the member never had. Both implementations write
- * them together with the next real term, so they have its position and its timestamp.
+ * Removes the fillers from the terms of recording.log. A filler is a placeholder for a term that the member never had.
+ * Both this implementation and Java Aeron write fillers together with the next real term, so a filler has the same
+ * position and timestamp as that term.
  *
- * @param terms in order.
+ * @param terms the terms, in order.
  */
 export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: number })[]): LogTerm[] {
   return terms
@@ -26,18 +27,21 @@ export function withoutFillers(terms: readonly (LogTerm & { readonly timestamp: 
     .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
 }
 
-/** The timestamp for a new term. It differs from that of the last term, which would otherwise look like a filler. */
+/**
+ * The timestamp for a new term. It always differs from the last term's timestamp, because the last term would otherwise
+ * look like a filler.
+ */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
-  // Adding 1 would not change a time in nanoseconds, which is beyond 2^53.
+  // The step is scaled, because a time in nanoseconds is beyond 2^53, where adding 1 would not change it.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
 }
 
 /**
- * The terms of a log, in order. A stored term is Raft's no-op entry of a new leader: it commits the entries before it.
- * So a term stays in the log even if it is empty.
+ * The terms of a log, in order. Storing a term has the same purpose as the no-op entry of a new leader in Raft: it
+ * commits the entries before it. So a term stays in the log even if it is empty.
  */
 export class LogTerms {
-  /** -1 for an empty log. */
+  /** The id of the last term, or -1 for an empty log. */
   lastTermId: number = NULL_VALUE;
   lastBasePosition = 0;
   readonly #terms: LogTerm[] = [];

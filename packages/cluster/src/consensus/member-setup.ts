@@ -16,15 +16,18 @@ export interface ConsensusSettings {
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
-  /** The leader timeout among our own members while nothing is slow. If it is unset, the timeout is fixed. */
+  /**
+   * The timeout for a silent leader while nothing is slow and no peer runs Java Aeron. If it is unset,
+   * `leaderHeartbeatTimeoutMs` always applies.
+   */
   readonly shortestLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
   readonly terminationTimeoutMs: number;
-  /** The time that the copy of a missed term may take to begin, or stand still. */
+  /** How long the copy of a missed term may take to begin, and how long it may then go without progress. */
   readonly logCopyTimeoutMs: number;
   /** The time that the services may take to join a log. */
   readonly serviceJoinTimeoutMs: number;
-  /** Distance to the live log at which a follower that catches up joins it, in bytes. */
+  /** A follower that catches up joins the live log when it is at most this many bytes behind. */
   readonly liveLogWindow: number;
   /** Random number from 0 to below 1. */
   readonly random: () => number;

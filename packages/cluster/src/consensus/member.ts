@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state of one member, and its pending effects. The rules of each state change it through its methods. `votes` and
- * `log` guard what safety depends on; consensus-rules.ts checks the whole after each step.
+ * The state of one member, and its pending effects. The rules of each election state change the member only through its
+ * methods. `votes` and `log` guard the data on which safety depends, and consensus-rules.ts checks the invariants after
+ * each step.
  */
 
 import { assert, fail } from '@aeron/core/internal';
@@ -25,7 +26,7 @@ import { type ElectionState, electionStates } from './states.ts';
 export class Member {
   readonly settings: ConsensusSettings;
   readonly memberId: number;
-  // Each step reads the next three many times, so they are no getters. Only `#change` sets them.
+  // The next three are fields and not getters, because each step reads them many times. Only `#change` sets them.
   readonly role: Elector | Follower | Leader = new Elector(0);
   readonly electionState: ElectionState;
   /** The number of election states entered so far. */
@@ -37,7 +38,7 @@ export class Member {
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
   readonly backoff: Backoff;
-  /** The last leader has named a transferee. */
+  /** The leadership transfer that the last leader has announced, if any. */
   announcedTransfer: { readonly message: LeadershipTransfer; readonly deadlineMs: number } | undefined;
   /** The term in which this member has failed to join the live log. */
   missedLiveLogTermId = NULL_VALUE;
@@ -81,8 +82,9 @@ export class Member {
   }
 
   /**
-   * Whether it leads, and a quorum has stored its term. No earlier change of the members can come back then. Without
-   * this condition, two changes of the same members could each find a quorum of their own.
+   * Whether this member may change the members: it must lead, and a quorum must have stored its term. From then on, no
+   * earlier change can come back. Without this condition, two different changes of the same configuration could each
+   * find a quorum of their own.
    */
   get mayChangeMembers(): boolean {
     return this.role.name === 'LEADER' && this.electionState === 'CLOSED';
@@ -92,7 +94,7 @@ export class Member {
     return this.#nowMs;
   }
 
-  /** Term that this member leads or follows, or did last. */
+  /** The term that this member leads or follows now. During an election, it is the last such term. */
   get leadershipTermId(): number {
     return this.#leadershipTermId;
   }
@@ -127,7 +129,9 @@ export class Member {
     return this.#diskLevel;
   }
 
-  /** Another member would make a better leader. */
+  /**
+   * Whether the member is low on disk space or has lately failed as leader, so that another member would lead better.
+   */
   get isDegraded(): boolean {
     return this.#diskLevel !== DISK_OK || this.backoff.hasFailedAsLeader(this.#nowMs);
   }
@@ -150,7 +154,7 @@ export class Member {
     }
   }
 
-  /** Changes the state; its work begins when the current input is done. */
+  /** Changes the election state. The new state's `enter` rule runs after the current input has been handled. */
   enter(to: ElectionState, reason = ''): void {
     const from = this.electionState;
     this.#electionState.transition(to);
@@ -162,7 +166,8 @@ export class Member {
     this.#lastProgressMs = this.#nowMs;
     this.#lastSentMs = Number.NEGATIVE_INFINITY;
     this.#isFirstCanvass &&= from !== 'CANVASS';
-    this.#isStartup &&= to !== 'FOLLOWER_CATCHUP'; // the cluster runs: if this member leads next, the sessions stay
+    // A catch-up shows that the cluster is already running. So if this member leads next, it must keep the sessions.
+    this.#isStartup &&= to !== 'FOLLOWER_CATCHUP';
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
   }
 
@@ -181,7 +186,9 @@ export class Member {
     this.storeCurrentTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
   }
 
-  /** Stores the term that the member leads or follows, and with it that this term has the present members. */
+  /**
+   * Stores the term that the member leads or follows. It also stores that the present configuration holds in this term.
+   */
   storeCurrentTerm(term: LogTerm): void {
     const termId = Math.max(this.#configuration.termId, term.leadershipTermId);
     this.#configuration = { ...this.#configuration, termId };
@@ -243,7 +250,7 @@ export class Member {
     return this.#nowMs - this.#stateEnteredMs >= durationMs;
   }
 
-  /** Whether it is time to repeat what this state sends. If so, the interval begins again. */
+  /** Whether it is time to repeat the message of the current state. If so, the interval begins again. */
   isSendDue(intervalMs: number): boolean {
     const isDue = this.#nowMs - this.#lastSentMs >= intervalMs;
     if (isDue) {
@@ -295,7 +302,7 @@ export class Member {
   }
 }
 
-// The terms in which a member has voted, and what those votes promise. None of the terms ever falls.
+// The terms in which a member has voted, and what those votes promise. None of these term ids ever decreases.
 
 export class Votes {
   readonly #effects: Effect[];
@@ -304,7 +311,7 @@ export class Votes {
   #promisedTermId: number;
   #latestTermId: number;
 
-  /** The disk does not say who got the last vote, so after a start it counts as a promise. */
+  /** After a start, the last vote counts as a binding promise, because the disk does not say which member got it. */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
@@ -317,12 +324,12 @@ export class Votes {
     return this.#termId;
   }
 
-  /** The member that got that vote; -1 after a restart. */
+  /** The member that got the vote in `termId`; -1 after a restart. */
   get memberId(): number {
     return this.#memberId;
   }
 
-  /** The member follows no leader of an earlier term. */
+  /** The member has promised not to follow a leader of any term before this one. */
   get promisedTermId(): number {
     return this.#promisedTermId;
   }
@@ -346,8 +353,8 @@ export class Votes {
   }
 
   /**
-   * Makes the last vote binding, because it may have elected a leader. Only a vote for its own lost candidacy is not
-   * binding.
+   * Makes the last vote binding, because it may have elected a leader. The only vote that is not binding is the
+   * member's vote for itself in a ballot that it has lost.
    */
   promise(): void {
     this.#promisedTermId = this.#termId;
@@ -358,14 +365,14 @@ export class Votes {
 //
 //     commitPosition ≤ quorumPosition ≤ appendPosition
 
-/** Its owner holds it as `Readonly`, so only these methods change it. */
+/** The state of the member's log. `Member` exposes it as `Readonly`, so only the methods of this class change it. */
 class LogState {
   readonly terms: ReadonlyLogTerms;
   /** The position up to which the log is recorded. */
   appendPosition: number;
   /** The member knows that its log is committed up to here. Never falls. */
   quorumPosition: number;
-  /** The module has applied the log up to here, and the services may. Never falls. */
+  /** The module has applied the log up to this position, and the services may apply it up to here. Never falls. */
   commitPosition: number;
   /** A `closeLog` is running, so the end of the log is not known. */
   isClosing = false;
@@ -391,7 +398,9 @@ class LogState {
     return hasGrown;
   }
 
-  /** A quorum has the leader's log up to `position`. This log must be a prefix of that one. */
+  /**
+   * Notes that a quorum has the leader's log up to `position`. This member's log must be a prefix of the leader's log.
+   */
   confirmTo(position: number): void {
     this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
   }

@@ -11,8 +11,8 @@ export { NULL_VALUE } from '@aeron/codecs/internal';
 export const APPEND_POSITION_CATCHUP = 1;
 
 /**
- * Flag of an AppendPosition: the member has the log before the term, and the term, but doesn't read its live log yet.
- * Java Aeron ignores it.
+ * Flag of an AppendPosition: the member has stored the term and all of the log before it, but does not read the live
+ * log yet. Java Aeron ignores this flag.
  */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
@@ -25,17 +25,17 @@ export const APPEND_POSITION_DEGRADED = 8;
 /** Flag of an AppendPosition: a client has sent the member a message since its last report. */
 export const APPEND_POSITION_HEARD_CLIENT = 16;
 
-/** The next two bits of the flags of an AppendPosition are the level of the member's disk. */
+/** The position of the two bits in the flags of an AppendPosition that hold the member's disk level. */
 export const APPEND_POSITION_DISK_SHIFT = 5;
 
-/** "This is how far my log goes." Sent while there is no leader, and by a member that looks for one. */
+/** "This is how far my log goes." A member sends it while there is no leader, or while it looks for the leader. */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
   /**
-   * Term in whose log the sender takes part. Members of this implementation set it to the last term that is on their
-   * disk, so that a leader can count the position for its own term.
+   * The term in which the sender takes part. Members of this implementation send the last term that is on their disk,
+   * so that a leader can count the position for its own term.
    */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
@@ -66,11 +66,11 @@ export interface NewLeadershipTerm {
   readonly type: 'NewLeadershipTerm';
   /** Term in the log of the leader to which the next three fields refer: usually the last term of the receiver. */
   readonly logLeadershipTermId: number;
-  /** Term that follows it in the log of the leader. -1: none. */
+  /** The term that follows `logLeadershipTermId` in the leader's log, or -1 if there is none. */
   readonly nextLeadershipTermId: number;
-  /** The position at which that term starts, and so at which `logLeadershipTermId` ends. */
+  /** The position at which `nextLeadershipTermId` starts, and so at which `logLeadershipTermId` ends. */
   readonly nextTermBaseLogPosition: number;
-  /** The position at which that term ends, or -1 if it has not ended. */
+  /** The position at which `nextLeadershipTermId` ends, or -1 if it has not ended. */
   readonly nextLogPosition: number;
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
@@ -151,7 +151,10 @@ export interface LeadershipTransfer {
 /** "What do you have on your disk?" Java Aeron does not answer. */
 export interface DiskQuery {
   readonly type: 'DiskQuery';
-  /** A member that has no room to follow the log can tell the leader only in this way. */
+  /**
+   * Whether the sender is low on disk space. A member that has no room to follow the log can tell the leader only in
+   * this way.
+   */
   readonly isStorageLow: boolean;
   readonly correlationId: number;
   readonly memberId: number;
@@ -161,7 +164,7 @@ export interface DiskReport {
   readonly type: 'DiskReport';
   readonly correlationId: number;
   readonly memberId: number;
-  /** See `MemberRecord`. Both are 0 if the sender has none. */
+  /** See `MemberRecord`. `diskId` and `incarnationId` are 0 if the sender has no such record. */
   readonly diskId: number;
   readonly incarnationId: number;
   /** Latest term in which the sender has voted or taken part. */
@@ -172,17 +175,17 @@ export interface DiskReport {
   readonly initialTermId: number;
   readonly termBufferLength: number;
   readonly mtuLength: number;
-  /** The sender's log does not prove what the sender has confirmed. */
+  /** Whether the sender is rejoining, so that its log may lack entries that it once confirmed. */
   readonly isRejoining: boolean;
-  /** The sender has had data, so the cluster is not new. */
+  /** Whether the sender has lost data that it once had, which shows that the cluster is not new. */
   readonly hasLostData: boolean;
   /** The sender has restored or imported data, and waits for an incarnation id. */
   readonly isBootstrapping: boolean;
-  /** See `IncarnationOrigin`. 0 and none if the sender has no origin. */
+  /** See `IncarnationOrigin`. If the sender has no origin, `sourceId` is 0 and `initialMembers` is empty. */
   readonly sourceId: number;
   readonly initialMembers: readonly { readonly diskId: number }[];
   readonly hasJavaPeer: boolean;
-  /** Complete sets, oldest first. */
+  /** The snapshots of the sender's complete snapshot sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];
 }
 

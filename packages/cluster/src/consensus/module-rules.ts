@@ -161,7 +161,10 @@ function terminate(member: Member, reason: string): void {
   member.effects.push({ type: 'terminateServices', logPosition: module.terminationPosition });
 }
 
-/** Repeated with the heartbeats until a member confirms: a follower that does not hear it would start an election. */
+/**
+ * Tells the followers at which position to terminate. The leader repeats this with each heartbeat until a follower
+ * confirms, because a follower that missed the message would start an election.
+ */
 export function announceTermination(member: Member): void {
   const { leadershipTermId, module } = member;
   for (const { memberId, hasTerminated } of member.asLeader.followers) {

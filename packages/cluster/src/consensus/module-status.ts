@@ -16,7 +16,7 @@ export class ModuleStatus {
   requested: ControlAction | undefined;
   /** Term of the snapshot that is being taken. */
   snapshotTermId = NULL_VALUE;
-  /** The member ends when it has applied the log up to here; -1: it doesn't. */
+  /** The member terminates when it has applied the log up to this position. It is -1 if no termination is planned. */
   terminationPosition = NULL_VALUE;
   terminationDeadlineMs = 0;
   haveServicesTerminated = false;
@@ -27,7 +27,10 @@ export class ModuleStatus {
     this.#effects = effects;
   }
 
-  /** Whether the module applies the log. While services copy their state for a snapshot it must stay where they are. */
+  /**
+   * Whether the module applies the log. While the services copy their state for a snapshot, the module must stay at the
+   * same log position as they do.
+   */
   get isReading(): boolean {
     return this.state === 'ACTIVE' || this.state === 'SUSPENDED';
   }
@@ -43,7 +46,10 @@ export class ModuleStatus {
     }
   }
 
-  /** Like `change`, by an entry that the leader has just appended. */
+  /**
+   * Like `change`, for a change caused by an entry that the leader has just appended. It can be undone until the entry
+   * is committed.
+   */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
     this.#uncommitted.push({ logPosition, previousState: this.state });
     this.change(to, reason);
@@ -55,7 +61,7 @@ export class ModuleStatus {
     }
   }
 
-  /** An election has started. Uncommitted entries of the member's term may be lost. */
+  /** Undoes all uncommitted changes of state when an election starts, because their log entries may be lost. */
   onElection(commitPosition: number): void {
     this.onCommit(commitPosition);
     const [first] = this.#uncommitted.splice(0);

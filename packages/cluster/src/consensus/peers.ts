@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member's knowledge of the others, in any role. */
+/** What a member knows about the other members. It keeps this knowledge in every role. */
 import { assert } from '@aeron/core/internal';
 import type { LogEnd } from './quorum.ts';
 
@@ -25,7 +25,7 @@ export class Peers {
   voters: readonly Peer[] = [];
   #byId: ReadonlyMap<number, Peer> = new Map();
 
-  /** Keeps what is known of the members that stay. */
+  /** Replaces the list of peers. Members that stay in the list keep their `Peer` objects. */
   update(memberIds: readonly number[], voterIds: readonly number[]): void {
     this.all = memberIds.map((memberId) => this.#byId.get(memberId) ?? new Peer(memberId));
     this.voters = this.all.filter(({ memberId }) => voterIds.includes(memberId));

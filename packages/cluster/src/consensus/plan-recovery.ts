@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what has survived on the disk of a member: whether it lacks something, and otherwise what it loads. The first
- * row of `ROWS` that applies is the verdict. See ADR 180.
+ * Judges the data on a member's disk: whether something is missing, and if not, what the member loads. The first row of
+ * `ROWS` that applies gives the verdict. See ADR 180.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutFillers } from './log-terms.ts';
@@ -16,7 +16,7 @@ export interface RecoveryEntry {
   readonly termBaseLogPosition: number;
   readonly logPosition: number;
   readonly timestamp: number;
-  /** -1: the consensus module. */
+  /** The service that took the snapshot, or -1 for the consensus module. */
   readonly serviceId: number;
   readonly isValid: boolean;
 }
@@ -40,22 +40,22 @@ export interface RecoveryPlan {
   /** The snapshots to load first. */
   readonly snapshots: SnapshotSet | undefined;
   /**
-   * The initial state of the rules. Terms that begin after the end of the recording are left out: the machine lost
-   * power before the log was on disk. They have to be removed from recording.log too.
+   * The initial state of the consensus rules. Terms that begin after the end of the recording are left out, because the
+   * machine lost power before that part of the log was on disk. These terms must also be removed from recording.log.
    */
   readonly recovered: RecoveredState;
 }
 
-/** Why a member needs the snapshots of another one, and the log after them. */
+/** The reason why a member must copy another member's snapshots and the log after them. */
 export interface RepairCause {
   readonly reason: string;
   /**
-   * What the member's own disk is still good for.
+   * How much of the member's own disk is still usable.
    *
-   * - `EMPTY`: it has nothing, and the cluster may be new.
-   * - `LOST`: it is unknown what the member has confirmed.
-   * - `DAMAGED`: the end of its log still covers all that it has confirmed.
-   * - `OUTDATED`: the same, and the member can start from it if no other member has something better.
+   * - `EMPTY`: the disk has no data, and the cluster may be new.
+   * - `LOST`: it is unknown which entries the member has confirmed.
+   * - `DAMAGED`: the end of the log is known, and covers all entries that the member has confirmed.
+   * - `OUTDATED`: like `DAMAGED`, but the member can start from this disk if no other member has better data.
    */
   readonly kind: 'EMPTY' | 'LOST' | 'DAMAGED' | 'OUTDATED';
   /** The recordings may belong to another cluster or member, so the repair does not delete them. */
@@ -64,27 +64,35 @@ export interface RepairCause {
 
 /** What a member has found on its disk. `inspectDisk` gathers it. */
 export interface DiskInfo {
-  /** From the record. */
+  /** The entries of recording.log, as the member's record holds them. */
   readonly entries: readonly RecoveryEntry[];
   readonly commitPosition: number;
   readonly repairCause?: RepairCause | undefined;
   readonly lostSnapshotPosition?: number | undefined;
   /** The files have come from Java Aeron or from a backup, and no member of ours has run on them. */
   readonly isImported: boolean;
-  /** Undefined if the archive does not have it. Before the first term, the log is empty. */
+  /**
+   * The extent of the log, or undefined if the archive does not have the log. Before the first term, the log is empty.
+   */
   readonly log: LogExtent | undefined;
-  /** What identifies the recording of the log, in the record and in the archive. Undefined unless both name it. */
+  /**
+   * The identity of the log's recording, as `stored` in the record and as `found` in the archive. It is undefined
+   * unless both are known.
+   */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
   /** The newest intact starting point; undefined if there is none. The details below are about the log after it. */
   readonly base: RecoveryBase | undefined;
-  /** The newer ones, and what is wrong with them. */
+  /** The starting points that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
   readonly logDamage?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
-  /** The terms that the log shows where the record has these ones. `logged` is undefined if no term begins there. */
+  /**
+   * Pairs each term that the record has `stored` with the term that the log itself shows at that position. `logged` is
+   * undefined if no term begins there in the log.
+   */
   readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
 }
 
-/** A set of snapshots, or the start of a log from which nothing was purged. */
+/** A point from which a member can start: a set of snapshots, or the start of a log from which nothing was purged. */
 export interface RecoveryBase {
   readonly logPosition: number;
   /** The recording of the consensus module comes first. */
@@ -97,12 +105,16 @@ export interface Verdict {
   readonly repairCause?: RepairCause;
   /** The disk is usable, but nothing proves that it has all that the member has confirmed. */
   readonly isUnproven?: true;
-  /** The member must count as having voted in this term. */
+  /**
+   * A term that the log contains, but that the member has not stored. The member must act as if it had voted in this
+   * term.
+   */
   readonly unstoredTerm?: LogTerm;
 }
 
 /**
- * Frames of Java Aeron have no checksum. A term with a flipped bit must not become the term of the whole cluster.
+ * How far a term in the log may be ahead of the stored term. The limit is needed because frames of Java Aeron have no
+ * checksum, and a term id with a flipped bit must not become the term of the whole cluster.
  */
 const MAX_UNSTORED_TERMS = 1024;
 
@@ -112,7 +124,8 @@ const lacks = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { k
 
 const ROWS = {
   RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
-  // All archives count their recordings from 0, and all clusters their terms, so a foreign log can pass the other rows.
+  // A log from another cluster could pass all other rows, because every archive numbers its recordings from 0, and
+  // every cluster numbers its terms from 0.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
     const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
@@ -121,14 +134,15 @@ const ROWS = {
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
     lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
-  // A vote proves nothing here. It may be all that is left of a member that has confirmed entries.
+  // This row ignores a stored vote, which proves nothing: the vote may be all that is left of a member that has
+  // confirmed entries.
   EMPTY: ({ entries, repairCause }) =>
     repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
     lacks('EMPTY', 'the directory is empty'),
   LOG_DAMAGED: ({ logDamage }) =>
     logDamage !== undefined && lacks(logDamage.isEndKnown ? 'DAMAGED' : 'LOST', logDamage.reason),
-  // Older files of the archive have brought back entries that the member had cut off. See ADR 160.
+  // This happens when older files of the archive have brought back entries that the member had cut off. See ADR 160.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
@@ -143,14 +157,16 @@ const ROWS = {
     const missing = `the log from ${startPosition} to ${stopPosition} has no intact set of snapshots to begin with`;
     return base === undefined && lacks('DAMAGED', [missing, ...unusable.map(({ reason }) => reason)].join('; '));
   },
-  // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
+  // The log has a later term than the member has stored. The member must remember that term. Otherwise it could follow
+  // a deposed leader, which would mistake the later term's entries for its own and count them as confirmed.
   TERM_UNSTORED: (info) => {
     const unstoredTerm = info.repairCause?.kind === 'DAMAGED' ? undefined : otherTerms(info).at(-1)?.logged;
     return unstoredTerm && { isUnproven: true, unstoredTerm };
   },
   REQUESTED: ({ repairCause }) => repairCause && { repairCause },
   IMPORTED: ({ isImported }) => isImported && { isUnproven: true },
-  // The services may be unable to load an older snapshot, or to apply the log after it.
+  // An older snapshot is only a last resort, because the services may be unable to load it, or to apply the log after
+  // it.
   SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>
     (newest !== undefined || (base?.logPosition ?? 0) < lostSnapshotPosition) &&
     lacks('OUTDATED', newest?.reason ?? `the newest snapshots are damaged: logPosition=${lostSnapshotPosition}`),
@@ -175,7 +191,11 @@ export function judgeDisk(info: DiskInfo): Verdict {
   assert(false, 'the last row always applies');
 }
 
-/** Backups and Java members copy the log before they store its terms. They store no commit position. */
+/**
+ * Finds the terms for which the record and the log differ. A difference is harmless if the term was just not stored
+ * yet. That happens in backups and Java members, which copy the log before they store its terms, and which are
+ * recognised by having no commit position.
+ */
 function otherTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
     const distance = logged.leadershipTermId - stored.leadershipTermId;
@@ -184,7 +204,7 @@ function otherTerms({ commitPosition, terms }: DiskInfo) {
   });
 }
 
-/** The starting points from which the log goes on, newest first. */
+/** The points from which the member can start, because the log continues from them. The newest comes first. */
 export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent, serviceCount: number): RecoveryBase[] {
   const sets = usableSets(entries, log, serviceCount).map((set) => ({
     logPosition: set.logPosition,
@@ -194,12 +214,15 @@ export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent,
   return [...(isWhole ? [{ logPosition: 0, recordingIds: [] }] : []), ...sets].reverse();
 }
 
-/** A snapshot from an earlier log. The present log can't replace it. */
+/**
+ * Whether the entry is a seed: a snapshot from an earlier log, with which the present log begins. Replaying the present
+ * log can't replace it.
+ */
 export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
   return type === 'SNAPSHOT' && logPosition === 0;
 }
 
-/** The valid and complete sets from which the log goes on, oldest first. */
+/** The valid and complete snapshot sets whose positions lie within the log, oldest first. */
 export function usableSets(entries: readonly RecoveryEntry[], log: LogExtent | undefined, serviceCount: number) {
   const valid = entries.filter(({ isValid }) => isValid);
   return completeSets(valid, serviceCount).filter(({ logPosition }) => log === undefined || isWithin(log, logPosition));
@@ -210,9 +233,10 @@ function isWithin({ startPosition, stopPosition }: LogExtent, position: number):
 }
 
 /**
- * What a member loads whose disk was judged usable: the newest valid set of snapshots, and the log after it.
+ * Plans what a member loads after its disk has been judged usable: the newest valid set of snapshots, and the log after
+ * it.
  *
- * @param entries in any order.
+ * @param entries the entries of recording.log, in any order.
  * @param log undefined if there is no recording of the log.
  */
 export function planRecovery(
@@ -235,7 +259,7 @@ export function planRecovery(
       .sort((left, right) => left.leadershipTermId - right.leadershipTermId),
   );
   if (terms.length === 0 && snapshots !== undefined) {
-    // The snapshots came without a log, and replace it.
+    // The snapshots came without a log, so their term is taken as the first term of the log.
     terms.push({ leadershipTermId: snapshots.leadershipTermId, termBaseLogPosition: commitPosition });
   }
   return { snapshots, recovered: { candidateTermId, terms, appendPosition, commitPosition } };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides from the answers of the other members to which incarnation a member belongs, and which snapshots it installs.
- * A member that has lost data has forgotten its votes and the entries that it confirmed, so it also learns from them
- * what it may have promised. See ADR 181 and ADR 182.
+ * Uses the answers of the other members to decide which incarnation a member belongs to, and which snapshots it
+ * installs. A member that has lost data has also forgotten its votes and the entries that it confirmed. So it learns
+ * from the same answers what it may have promised. See ADR 181 and ADR 182.
  */
 
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
@@ -23,14 +23,17 @@ export interface ProbeResult<Disk = PeerDisk> {
   readonly waitedMs: number;
   /** Latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
-  /** Java followers never answer. */
+  /** Whether the cluster has a Java member. Java followers never answer a recovery probe. */
   readonly hasJavaMember: boolean;
 }
 
 /** What the member knows about itself. */
 export interface OwnDisk {
   readonly kind: RepairCause['kind'];
-  /** Covers all that the member has confirmed. Undefined if that is unknown. */
+  /**
+   * The end of the member's log, which covers all entries that it has confirmed. It is undefined if that end is
+   * unknown.
+   */
   readonly logEnd: LogEnd | undefined;
   /** The log is known to be committed up to here. */
   readonly commitPosition: number;
@@ -39,7 +42,7 @@ export interface OwnDisk {
 export interface RejoinPlan {
   /** Whether the new log lacks entries that the member may have confirmed. */
   readonly isRejoining: boolean;
-  /** The member votes only in later terms, and follows no leader of an earlier one. */
+  /** The member will vote only in terms after this one, and will follow no leader of a term before it. */
   readonly candidateTermId: number;
   /** Position of the snapshots to copy. With 0 there are none, and the member copies the whole log. */
   readonly logPosition: number;
@@ -49,13 +52,17 @@ type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTi
 type Identity = Pick<DiskReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: OwnDisk = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
-/** Longer than the time between two checks of a member. */
+/**
+ * The length of one turn of `isTurnToLeave`. It is longer than the time between two checks of a member, so that no
+ * member misses its turn.
+ */
 const TURN_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
 /**
- * A member joins the incarnation of the others. If they have none, all members bootstrap one together: each computes
- * the same id from the random ids of their disks. One that must not bootstrap an incarnation gives 0 as that id.
+ * Chooses the incarnation id of a member. The member joins the incarnation of the other members. If they have none, all
+ * members bootstrap an incarnation together: each computes the same id from the random ids of all disks. A member that
+ * must not bootstrap reports 0 as its disk id.
  *
  * @returns undefined while the member must wait for more answers.
  */
@@ -79,7 +86,8 @@ export function chooseIncarnation(
 }
 
 /**
- * The incarnation whose log begins anew from the snapshots at this position. All members that do so get the same id.
+ * Computes the id of the new incarnation whose log is seeded from the snapshots at `logPosition`. All members that are
+ * seeded from these snapshots get the same id.
  */
 export function seededIncarnation(incarnationId: number | undefined, logPosition: number): number | undefined {
   return incarnationId && ((incarnationId + (logPosition % ID_LIMIT) + 1) % ID_LIMIT || 1);
@@ -90,14 +98,19 @@ export function incarnationText(incarnationId: number): string {
   return incarnationId.toString(16).padStart(12, '0');
 }
 
-/** @returns undefined while the member must keep what it has, and wait for more answers. */
+/**
+ * Plans how a member gets its data from the other members.
+ *
+ * @returns undefined while the member must keep its own data and wait for more answers.
+ */
 export function planRejoin(settings: Settings, probeResult: ProbeResult, own = EMPTY): RejoinPlan | undefined {
   const { disks, leadershipTermId } = probeResult;
   const logPosition = chooseStart(probeResult);
   if (logPosition === undefined) {
     return undefined;
   }
-  // Snapshots are committed. If they cover the whole log, the member forgets nothing, and one other member is enough.
+  // Snapshots hold only committed state. If they cover the member's whole log, it forgets no entry by installing them,
+  // so the answer of one other member is enough.
   if (own.logEnd !== undefined && logPosition >= own.commitPosition && covers(disks, logPosition, own.logEnd)) {
     return { isRejoining: false, candidateTermId: own.logEnd.logLeadershipTermId, logPosition };
   }
@@ -106,7 +119,8 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
     own.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
     disks.some((disk) => disk.logPosition > 0 || disk.hasLostData);
-  // A new cluster needs all members. The silent one may have the data, as when a cluster grows.
+  // A new cluster needs answers from all members, because a silent member may have the data, for example when a cluster
+  // grows.
   const knowsPromises = isComplete || (isRejoining && knowsLatestTerm(settings, probeResult));
   const mayDiscard =
     own.kind === 'OUTDATED'
@@ -117,9 +131,9 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, own = E
 }
 
 /**
- * Whether a member with a plan may delete its old data before it has the new. The source may fail meanwhile, so a
- * majority without this member must have all that is committed: snapshots beyond its log prove that, as do the answers
- * of such a majority.
+ * Whether a member with a plan may delete its old data before it has copied the new data. The source may fail during
+ * the copy, so a majority without this member must have all committed entries. That is proven either by snapshots
+ * beyond this member's log, or by the answers of such a majority.
  */
 export function mayDiscardEarly(
   { memberIds }: Settings,
@@ -138,20 +152,27 @@ export function canLeaveForRepair(memberCount: number, disks: readonly Pick<Peer
   return disks.filter(({ isRejoining }) => !isRejoining).length >= Math.min(quorumSize(memberCount), memberCount - 1);
 }
 
-/** Two members that ask at the same time would both leave. So they take turns, with a pause for the answers. */
+/**
+ * Whether it is this member's turn to leave for a repair. Members take turns, because two members that asked at the
+ * same time would both leave. After each turn there is a pause in which the answers can arrive.
+ */
 export function isTurnToLeave(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
   return Math.floor(clusterTimeMs / TURN_MS) % (2 * memberCount) === 2 * memberIndex;
 }
 
-/** Whether a member with this log can't follow the other one, which has deleted the entries or terms in between. */
+/**
+ * Whether a member whose log ends at `end` is unable to follow the given peer, because the peer has deleted entries or
+ * terms that the member still needs.
+ */
 function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
   const isMissingTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
   return logStartPosition > end.logPosition || isMissingTerms;
 }
 
 /**
- * Finds a member that has deleted log which this member needs. If the leader has answered, only its log counts, because
- * only the leader sends the log. A follower may delete a part that the leader still keeps for this member.
+ * Finds a member that has deleted a part of the log which this member needs. If the leader has answered, only the
+ * leader's log counts, because only the leader sends the log. A follower may delete a part that the leader still keeps
+ * for this member.
  */
 export function findOutOfReach<Disk extends PeerDisk & Pick<DiskReport, 'memberId'>>(
   disks: readonly Disk[],
@@ -163,7 +184,10 @@ export function findOutOfReach<Disk extends PeerDisk & Pick<DiskReport, 'memberI
   return (leaders.length > 0 ? leaders : disks).find((disk) => isOutOfReach(disk, end));
 }
 
-/** Entries of an earlier term that lie beyond a snapshot were never committed. */
+/**
+ * Whether the snapshot at `position` contains all committed entries of a log that ends at `end`. A snapshot of a later
+ * term always does, because entries of an earlier term that lie beyond it were never committed.
+ */
 function covers(disks: readonly PeerDisk[], position: number, end: LogEnd): boolean {
   const snapshot = disks.flatMap(({ snapshots }) => snapshots).find(({ logPosition }) => logPosition === position);
   return snapshot !== undefined && (position >= end.logPosition || snapshot.leadershipTermId > end.logLeadershipTermId);
@@ -186,8 +210,9 @@ function hasIntactCopy(
 }
 
 /**
- * After the wait, every ballot with a forgotten vote has ended. Each quorum that this member was part of then has
- * another member among the witnesses.
+ * Whether the answers are sure to include the latest term in which this member may have voted. The member first waits
+ * until every ballot in which it may have voted has ended. It also needs so many intact members as witnesses that every
+ * quorum it was part of contains one of them.
  */
 function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { electionTimeoutMs, leaderHeartbeatTimeoutMs, memberIds } = settings;
@@ -199,8 +224,9 @@ function knowsLatestTerm(settings: Settings, { disks, hasJavaMember, waitedMs }:
 }
 
 /**
- * The newest snapshots from which all have the log. Java members can't install snapshots, so beside them
- * it is the oldest ones: this member may lead later, and must have the log that they need.
+ * Chooses the position of the snapshots to install: the newest ones from which all answering members have the log. In a
+ * cluster with Java members, it chooses the oldest such snapshots. Java members can't install snapshots, so this member
+ * must have the log that they need in case it leads later.
  */
 function chooseStart({ disks, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...disks.map(({ logStartPosition }) => logStartPosition));

@@ -14,10 +14,10 @@ export interface RetentionPlan {
 }
 
 /**
- * Keeps the newest sets. For members that are catching up it keeps up to twice as many, so that they need not begin
- * again. A member that is further behind installs a snapshot.
+ * Plans to keep the newest `keepCount` snapshot sets. While members are catching up, it keeps up to twice as many, so
+ * that those members need not start over. A member that is further behind installs a snapshot.
  *
- * @param positions of the member's usable snapshot sets, oldest first.
+ * @param positions the positions of the member's usable snapshot sets, oldest first.
  * @param keepCount 1 or more. With fewer sets than that, no log is deleted.
  * @param needed the end of the shortest log among the members that have answered; 'all' keeps the whole log.
  * @param logStartPosition where the log begins now.
@@ -29,7 +29,8 @@ export function planRetention(
   logStartPosition: number,
 ): RetentionPlan {
   const spareCount = positions.length - keepCount;
-  // Until all wanted sets exist, the log is what a member falls back to if its oldest set is unusable.
+  // No log is deleted until `keepCount` sets exist, because the member falls back to the log if its oldest set is
+  // unusable.
   if (needed === 'all' || spareCount < 0) {
     const isKept = (index: number): boolean => index >= spareCount || (index === 0 && logStartPosition > 0);
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decision at each start of a member: it goes on, bootstraps an incarnation, joins one, is repaired, or refuses.
- * See ADR 217.
+ * The decision at each start of a member. The member continues, bootstraps an incarnation, joins an incarnation, is
+ * repaired, or refuses to start. See ADR 217.
  *
- * `identify` needs only the directory and the settings, and says which member starts. `planStart` adds what that member
- * has heard from the others. In both, the first row that applies decides.
+ * `identify` needs only the directory and the settings, and says which member starts. `planStart` also uses what that
+ * member has heard from the others. In both functions, the first case that applies decides.
  */
 import { addressOf, type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
 import {
@@ -23,28 +23,36 @@ import { type Refusal, refuse } from './refusals.ts';
 
 /** The data with which `restore` or `force-new-cluster` has told a member to begin a new incarnation. See ADR 216. */
 export interface IncarnationOrigin {
-  /** Equal on the members that were restored from the same backup, for the same members. Never 0. */
+  /**
+   * Identifies the restored data. It is equal on all members that were restored from the same backup with the same list
+   * of members. It is never 0.
+   */
   readonly sourceId: number;
-  /** The disks that have begun the incarnation. Empty until then. */
+  /** The ids of the disks that have begun the incarnation. The list is empty until the incarnation has begun. */
   readonly initialDiskIds: readonly number[];
-  /** The end of the restored log, if the members have other addresses than the old ones, which may still run. */
+  /**
+   * The end of the restored log. It is set only if the restored members have new addresses, so that the original
+   * cluster may still be running.
+   */
   readonly copiedPosition?: number | undefined;
 }
 
 /** What the record of a member says about its cluster. */
 export interface StartRecord {
   /**
-   * Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside Java members.
+   * Identifies the cluster; see ADR 181. It is undefined until the member has asked the other members, and 0 in a
+   * cluster with Java members.
    */
   readonly incarnationId?: number | undefined;
   readonly origin?: IncarnationOrigin | undefined;
-  /** This member, and all members. */
+  /** The id of this member. `configuration` lists all members. */
   readonly memberId?: number | undefined;
   readonly configuration?: MemberConfiguration | undefined;
   /** Only in the directory of a backup: the members of the cluster that it copies. */
   readonly backedUpConfiguration?: MemberConfiguration | undefined;
   /**
-   * A member of another cluster that has called this one before it had an incarnation. A restart must not forget that.
+   * The address of a member of another cluster that contacted this member before it had an incarnation. It is stored so
+   * that the member still refuses to bootstrap after a restart.
    */
   readonly stranger?: string | undefined;
 }
@@ -70,8 +78,9 @@ export type Identity =
   | { readonly action: 'join' };
 
 /**
- * The settings count until the directory belongs to a cluster, and beside Java members. After that they
- * give only the address of this member, and those of initial members that have never moved.
+ * Decides which member starts, and with which configuration. The settings decide until the directory belongs to a
+ * cluster, and always in a cluster with Java members. Otherwise the settings give only the address of this member, and
+ * the addresses of initial members that have never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
   const { configuration: stored, incarnationId = NO_INCARNATION } = record;
@@ -103,7 +112,10 @@ export function identify(settings: StartSettings, record: StartRecord): Identity
   );
 }
 
-/** Two members with the same disk would count its votes and entries twice, and those of the other disk not at all. */
+/**
+ * Refuses a directory that belongs to another member. If two members had copies of the same disk, its votes and entries
+ * would count twice, and those of the replaced disk not at all.
+ */
 export function ownerRefusal(foundMemberId: number | undefined, memberId: number): Refusal | undefined {
   return foundMemberId === undefined || foundMemberId === memberId
     ? undefined
@@ -112,7 +124,8 @@ export function ownerRefusal(foundMemberId: number | undefined, memberId: number
 
 function identifyInitialMember({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
   const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
-  // Fewer members would have a quorum of their own, and begin a second incarnation.
+  // The settings must not list fewer members than before. Those members would have a quorum of their own, and would
+  // begin a second incarnation.
   const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
   return (
     ownerRefusal(record.memberId, member.id) ??
@@ -120,7 +133,10 @@ function identifyInitialMember({ member, members }: StartSettings, record: Start
   );
 }
 
-/** The command has named the members, and no setting changes them. */
+/**
+ * Identifies a member after `restore` or `force-new-cluster`. That command has named the members, and no setting
+ * changes them.
+ */
 function identifyRestored(
   settings: StartSettings,
   record: StartRecord,
@@ -128,7 +144,8 @@ function identifyRestored(
 ): Identity | Refusal {
   const { member } = settings;
   const [only, second] = stored.members;
-  // No other member needs the address of the one that `force-new-cluster` has left.
+  // The single member that `force-new-cluster` leaves may start at any address, because no other member needs to find
+  // it.
   if (only !== undefined && second === undefined && record.memberId === only.id) {
     return ownClusterRefusal(settings, stored) ?? startAs(only.id, withMove(stored, { ...member, id: only.id }));
   }
@@ -169,7 +186,7 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
   return { action: 'start', membership: { memberId, configuration } };
 }
 
-// What that member does.
+// What the identified member does next.
 
 export type HeardDisk = Pick<
   DiskReport,
@@ -198,7 +215,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   readonly hasWaited: boolean;
   /** The answers of the other voters. */
   readonly disks: readonly HeardDisk[];
-  /** The voters that have asked this one for its disk a short while ago. */
+  /** The voters that have recently asked this member what its disk holds. */
   readonly askingIds: readonly number[];
   readonly hasJavaMember: boolean;
   /** The latest term whose leader was heard, or -1. */
@@ -220,7 +237,8 @@ type Row = (info: StartInfo) => StartPlan | false | undefined;
 const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_ROWS = {
-  // Any other member needs the votes of others, and so hears them before it serves.
+  // A sole voter listens for other members before it serves, because its disk may have reverted to an older state. Any
+  // other member needs votes, and so hears the others anyway.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'goOn' : 'repair', incarnationId },
@@ -244,20 +262,22 @@ const NEW_INCARNATION_ROWS = {
       info.missingData === undefined && begun && { action: 'join', incarnationId: begun.incarnationId, initialDiskIds }
     );
   },
-  // An earlier disk of this member may have voted in that incarnation, so it counts as one that has lost its disk.
+  // The incarnation has begun without this disk. An earlier disk of this member may have voted in it, so the member is
+  // treated as if it had lost its disk.
   LATE: (info) => {
     const { incarnationId } = begunFromSource(info)[0] ?? {};
     const runs = info.disks.filter((disk) => disk.incarnationId === incarnationId).length >= quorumOf(info);
     return incarnationId !== undefined && runs && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId };
   },
-  // That incarnation can't go on without these disks, so it comes from an earlier restore of the same backup.
+  // If a quorum of ready disks is not part of the incarnation that was found, that incarnation can't continue without
+  // them. It must then come from an earlier restore of the same backup.
   EARLIER_RESTORE: (info) => {
     const [begun] = begunFromSource(info);
     const left = readyDiskIds(info).filter((diskId) => begun !== undefined && !counts(begun, diskId));
     return begun && ((left.length >= quorumOf(info) && runsRefusal(begun)) || WAIT);
   },
-  // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must
-  // copy.
+  // The voter with the lowest id chooses the incarnation id, so that only one id is chosen. It first waits briefly for
+  // all voters, because a voter that comes late must copy the data from the others.
   MAJORITY: (info) => {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = info;
     const { ids } = votersOf(configuration, memberId);
@@ -274,21 +294,23 @@ const NEW_INCARNATION_ROWS = {
 } satisfies Record<string, Row>;
 
 const NO_INCARNATION_ROWS = {
-  // The others may lack answered calls. Only a command may give those up, and it begins a new incarnation.
+  // The remaining members may lack calls that the cluster has already answered. So the member waits, because only an
+  // operator's command may give those calls up, and that command begins a new incarnation.
   MAJORITY_LOST: (info) => hasLostMajority(info) && WAIT,
   OTHERS_HAVE_INCARNATION: (info) =>
     info.disks.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
-  // One that the settings name may still answer. A member that has learnt a change from such a one waits for its
-  // voters.
+  // Another cluster has contacted this member. The member waits before it refuses, because a member named in its
+  // settings may still answer. This row is skipped if the member has learnt of a change of the members, because it then
+  // waits for the new voters.
   CLAIMED: ({ configuration, hasWaited, incarnationId, stranger }) =>
     incarnationId === undefined &&
     stranger !== undefined &&
     configuration.changeTermId === NULL_VALUE &&
     (hasWaited ? refuse('CLAIMED', `sender=${stranger}`) : WAIT),
   OTHERS_RESTORED: ({ disks }) => disks.some(({ sourceId }) => sourceId !== 0) && WAIT,
-  // It asks the others for the incarnation while it runs.
+  // The member starts now, and asks the others for the incarnation id while it runs.
   ASKS_LATER: (info) =>
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
     info.missingData === undefined && { action: 'goOn', incarnationId: NO_INCARNATION },
@@ -310,8 +332,8 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRow
 }
 
 /**
- * A member that knows of a cluster withholds its disk id, without which the others can't bootstrap an incarnation
- * either.
+ * Whether the member may take part in a bootstrap. A member that knows of an existing cluster may not. It then
+ * withholds its disk id, so that the other members can't bootstrap an incarnation either.
  */
 export function mayBootstrap(record: StartRecord): boolean {
   const knowsChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
@@ -319,9 +341,9 @@ export function mayBootstrap(record: StartRecord): boolean {
 }
 
 /**
- * Whether this disk and others are new, and so many that they may have been a quorum of the incarnation that the rest
- * has. A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has
- * all entries.
+ * Whether the existing incarnation may have lost a quorum of its disks. That is the case if this disk is new, and the
+ * new disks together are enough for a quorum. A disk counts as new until its repair has caught up. The exception is
+ * when the leader of the latest term still runs, because that leader has all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
   const { configuration, diskId, disks, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } = info;
@@ -336,7 +358,8 @@ function hasLostMajority(info: StartInfo): boolean {
   ) {
     return false;
   }
-  // The initial members store the id that they have computed at different times.
+  // The initial members store their computed incarnation id at different times. So this member may just be an initial
+  // member that has not stored the id yet, which it checks by computing the id again.
   const beforeBootstrap = {
     disks: disks.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,

@@ -32,8 +32,8 @@ export interface LogEnd {
 }
 
 /**
- * Compares two logs: positive if `left` is more up to date. The later term wins whatever the lengths, because only its
- * leader knew what was committed before it.
+ * Compares two logs: the result is positive if `left` is more up to date. The log with the later term wins whatever the
+ * lengths, because only the leader of that term knew what had been committed before it.
  */
 export function compareLogs(left: LogEnd, right: LogEnd): number {
   return left.logLeadershipTermId === right.logLeadershipTermId

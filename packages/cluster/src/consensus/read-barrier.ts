@@ -4,7 +4,8 @@
  *
  *     arrival ─▶ a quorum acknowledges a later heartbeat ─▶ the log is committed to its end at arrival ─▶ release
  *
- * Then no later leader existed at its arrival, so no write is missing. Clocks play no part.
+ * These steps prove that no later leader existed when the query arrived, so the query misses no write. They do not
+ * depend on clocks.
  */
 import type { Voters } from './configuration.ts';
 import type { ConsensusView } from './consensus-rules.ts';
@@ -21,7 +22,7 @@ type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leade
 };
 
 export interface Read {
-  /** End of the leader's log at arrival. It is never before the first entry of the term. */
+  /** The end of the leader's log when the read arrived. It is never before the first entry of the term. */
   readonly logPosition: number;
   readonly payload: Uint8Array;
 }
@@ -47,12 +48,12 @@ export class ReadRules<Query extends Read> {
     return this.#waiting.length === 0;
   }
 
-  /** Whether another read may be added now. Those of an earlier term do not count. */
+  /** Whether another read may be added now. Waiting reads of an earlier term do not count against the limit. */
   get hasRoom(): boolean {
     return !this.#leadsTerm || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
   }
 
-  /** Only on a leader that appends. */
+  /** Adds a read to the queue. Call it only on a leader that is appending to the log. */
   add(query: Query): void {
     if (this.#termId !== this.#view.leadershipTermId) {
       this.#clear();
@@ -63,7 +64,10 @@ export class ReadRules<Query extends Read> {
     this.#waitingLength += query.payload.length;
   }
 
-  /** A follower has helped to elect no later leader, by the invariant "a follower keeps the promise of its vote". */
+  /**
+   * Counts an acknowledgement on the leader, or answers a heartbeat on a follower. The follower may answer, because it
+   * has not helped to elect a later leader. The invariant "a follower keeps the promise of its vote" guarantees that.
+   */
   onMessage({ type, leadershipTermId, round, memberId }: ReadMessage): void {
     const view = this.#view;
     if (type === 'ReadHeartbeatAck') {
@@ -80,8 +84,8 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Sends a heartbeat if one is due, and passes on reads in their order. A member that no longer leads their term drops
-   * them, and their clients repeat them with the next leader.
+   * Sends a heartbeat if one is due, and passes on reads in their order. If the member no longer leads the term of the
+   * waiting reads, it drops them, and their clients repeat them with the next leader.
    *
    * @param release gets a read that may be answered. Like `divert`, it returns false to get the read again later.
    * @param divert may take a read that still lacks its quorum, to append it to the log.
@@ -112,7 +116,10 @@ export class ReadRules<Query extends Read> {
     return this.#view.role === 'LEADER' && this.#view.leadershipTermId === this.#termId;
   }
 
-  /** One heartbeat serves all reads that have arrived while the one before was on its way. */
+  /**
+   * Sends a heartbeat if a read needs one. One heartbeat serves all reads that arrived while the previous heartbeat was
+   * in flight.
+   */
   #sendHeartbeat(nowMs: number): number {
     const { electionStatusIntervalMs, memberId } = this.#settings;
     const barrier = this.#barrier;
@@ -165,7 +172,7 @@ export class ReadBarrier {
     return this.#sentRound;
   }
 
-  /** Ignores strangers, and rounds that were never sent. */
+  /** Counts a follower's acknowledgement. It ignores unknown members, and rounds that were never sent. */
   onAcknowledged(memberId: number, round: number): void {
     const last = this.#acknowledged.get(memberId);
     if (last !== undefined && round > last && round <= this.#sentRound) {

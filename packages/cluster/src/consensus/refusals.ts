@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Why a member does not start, and what the operator can do. The operator of the random runs finds these remedies in
- * the messages and carries them out, so each must work wherever a row offers it. See ADR 217 and ADR 264.
+ * The reasons why a member refuses to start, and what the operator can do about each. In the randomised tests, a
+ * simulated operator finds these remedies in the error messages and carries them out. So each remedy must work for
+ * every refusal that offers it. See ADR 217 and ADR 264.
  */
 import { ConfigurationError } from '@aeron/core';
 
@@ -88,7 +89,7 @@ export function refuse(code: Refusal['code'], details: string): Refusal {
   return { action: 'refuse', code, details };
 }
 
-/** The sentence of a remedy, with its command where that needs only the cluster directory. */
+/** The text of a remedy. The full command is appended if its only argument is the cluster directory. */
 export function remedyText(name: Remedy, path: string): string {
   return name === 'SALVAGE' ? `${REMEDIES[name]}: cluster-tool ${path} salvage` : REMEDIES[name];
 }

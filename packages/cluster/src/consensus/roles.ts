@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
+/**
+ * The state that a member has only while it is in one role. The state is created when the member enters the role, so
+ * nothing of an earlier role remains.
+ */
 
 import type { Configuration } from './configuration.ts';
 import { DISK_OK, type DiskLevel } from './disk-levels.ts';
@@ -10,11 +13,14 @@ import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
 export class Elector {
   readonly name = 'ELECTOR';
   readonly sinceMs: number;
-  /** Drawn for each nomination. */
+  /** The random delay before the member campaigns. It is drawn again for each nomination. */
   randomDelayMs = 0;
-  /** The leader that ended its term itself, or -1. Nobody waits for its canvass. */
+  /** The leader that ended its term itself, or -1. Candidates do not wait for that member's canvass message. */
   departedLeaderId = NULL_VALUE;
-  /** A Java leader has only empty terms between this member's last term and `termId`. */
+  /**
+   * The terms that this member has skipped: the Java leader of `leadershipTermId` has only empty terms from this
+   * member's last term up to `termId`.
+   */
   skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member refuses to follow the leader of a term. */
   refusal: { readonly leadershipTermId: number; readonly reason: string } | undefined;
@@ -24,14 +30,14 @@ export class Elector {
   }
 }
 
-/** The member's log is a prefix of the leader's. */
+/** The state of a member that follows a leader. Its log is a prefix of the leader's log. */
 export class Follower {
   readonly name = 'FOLLOWER';
   readonly leader: Pick<
     NewLeadershipTerm,
     'isStartup' | 'leaderMemberId' | 'leaderRecordingId' | 'leadershipTermId' | 'logSessionId'
   >;
-  /** End of what is copied from the leader's archive, or -1. */
+  /** The position up to which the member copies the log from the leader's archive, or -1 if it copies nothing. */
   readonly copyStopPosition: number;
   /** End of the leader's log, as last reported. */
   leaderPosition: number;
@@ -58,7 +64,7 @@ export class Follower {
 export class Progress {
   readonly memberId: number;
   readonly isVoter: boolean;
-  /** Position that it confirmed in this term, or -1. Only this one counts towards the quorum. */
+  /** The position that the follower has confirmed in this term, or -1. Only this position counts towards the quorum. */
   confirmedPosition = NULL_VALUE;
   /** Position that it reported last, in whatever term. */
   reportedPosition = NULL_VALUE;
@@ -81,10 +87,10 @@ export class Progress {
 }
 
 interface PendingTransfer extends TransferLeadership {
-  /** Why the leader has decided it by itself. Undefined if it was asked to. */
+  /** The reason why the leader has started the transfer by itself. It is undefined if the transfer was requested. */
   readonly weakness: string | undefined;
   readonly deadlineMs: number;
-  /** The term ends with the change to these members, and the leader is its own transferee. */
+  /** The new configuration, if the term ends with a change of the members. The leader is then its own transferee. */
   readonly configuration?: Configuration;
 }
 
@@ -124,17 +130,23 @@ export class Leader {
   }
 }
 
-// Signs that another member would lead better. Each compares the leader with its followers, so nothing changes when
-// all are slow, or when clients reach nobody. See ADR 100.
+// Signs that another member would be a better leader. Each sign compares the leader with its followers. So leadership
+// stays where it is when all members are slow, or when clients reach no member. See ADR 100.
 
-/** An entry is late if the leader's disk takes this many times as long as network and disks of the others. */
+/**
+ * An entry is late if the leader's disk needs this many times as long for it as the followers do, including the
+ * network.
+ */
 const LATE_FACTOR = 3;
-/** A smaller difference is not worth an election. */
+/** An entry is late only if the leader is also this much slower. A smaller difference is not worth an election. */
 const LATE_MIN_MS = 25;
 const PERIOD_MS = 5000;
 const MIN_LATE_COUNT = 3;
 
-/** Times one entry at a time: on its way to the leader's disk, and to those of a quorum of the others. */
+/**
+ * Compares the leader's disk with the followers' disks. For one entry at a time, it measures how long the leader takes
+ * to record the entry, and how long a quorum of the other members takes.
+ */
 export class DiskRace {
   /** The time that the leader's disk took for the last entry that was timed. */
   ownMs = 0;
@@ -151,7 +163,8 @@ export class DiskRace {
   }
 
   /**
-   * Times the first of the new entries. Flow control may keep the last one from the others until the leader commits.
+   * Starts timing the first of the new entries. The last entry would be a poor sample, because flow control may keep it
+   * from the followers until the leader commits.
    */
   onAppended(nowMs: number, endPosition: number): void {
     this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
@@ -187,7 +200,7 @@ export class DiskRace {
   }
 }
 
-/** For how long clients have come to the followers, while none has come to the leader. */
+/** Measures for how long clients have contacted the followers while no client has reached the leader. */
 class MissedClients {
   /** The follower to which a client has come last. */
   followerId = NULL_VALUE;

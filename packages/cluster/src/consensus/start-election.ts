@@ -29,7 +29,10 @@ export function failElection(member: Member, reason: string): void {
   startElection(member, reason);
 }
 
-/** Leaves the current term if `termId` is later. @param event precedes the term in the reason. */
+/**
+ * Leaves the current term if `termId` is later.
+ * @param event the start of the reason text, to which the term is appended.
+ */
 export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
   const { leadershipTermId, role, votes } = member;
   votes.observe(termId);

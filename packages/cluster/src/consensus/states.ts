@@ -24,14 +24,14 @@ export const ELECTION_STATES = {
   INIT: 0,
   /** Members compare their logs. */
   CANVASS: 1,
-  /** A good candidate waits for a random time, so that there is only one. */
+  /** A member that could win waits for a random time, so that usually only one member campaigns. */
   NOMINATE: 2,
   CANDIDATE_BALLOT: 3,
-  /** Has voted for another. */
+  /** The member has voted for another member. */
   FOLLOWER_BALLOT: 4,
-  /** Elected; waits until a quorum has taken over its log, and with that its term. */
+  /** The member is elected. It waits until a quorum has copied its log and stored its term. */
   LEADER_LOG_REPLICATION: 5,
-  /** Applies what the log has beyond the member's own commit position. */
+  /** The new leader applies the part of the log beyond its own commit position. */
   LEADER_REPLAY: 6,
   /** The services join the new log. */
   LEADER_INIT: 7,
@@ -39,7 +39,7 @@ export const ELECTION_STATES = {
   LEADER_READY: 8,
   /** Copies earlier terms from the leader's archive. */
   FOLLOWER_LOG_REPLICATION: 9,
-  /** Has all the log before the term, and applies it as far as it is committed. */
+  /** The follower has the whole log before the leader's term, and applies the committed part. */
   FOLLOWER_REPLAY: 10,
   FOLLOWER_CATCHUP_INIT: 11,
   FOLLOWER_CATCHUP_AWAIT: 12,

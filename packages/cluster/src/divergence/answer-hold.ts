@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A callback that fails only on the leader makes the leader's state diverge. So later answers wait until the members
- * have compared their digests for that entry. Meanwhile the service continues with the log.
+ * Holds back a service's answers after one of its callbacks has failed. If the callback failed only on the leader, the
+ * leader's state has diverged. So later answers wait until the members have compared their digests for that entry.
+ * Meanwhile the service continues with the log.
  */
 
-/** The vote has no result while too many members are down or behind. */
+/**
+ * Answers are released after this time at the latest, because the comparison has no result while too many members are
+ * down or behind.
+ */
 const LONGEST_HOLD_NS = 2e9;
 
 export class AnswerHold {
   /**
-   * End of the last entry whose callback failed. An answer waits until the value that this had when it was sent is
-   * released.
+   * The end of the last entry whose callback failed. Each answer remembers this value when the service sends it, and
+   * waits until `releasedPosition` has reached that value.
    */
   failedPosition = 0;
   releasedPosition = 0;

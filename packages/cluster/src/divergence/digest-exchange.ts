@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Collects the digests of the other members for those of this one. A member sends its newest digest. A receiver that
- * has reached this position answers with its own. So the later of two members starts their comparison.
+ * Collects the other members' digests, to compare them with this member's digests. Each member sends its newest digest.
+ * A receiver that has already reached that position answers with its own digest. So of any two members, the one that
+ * reaches a position later starts their comparison.
  */
 import type { Voters } from '../consensus/configuration.ts';
 import { confirms, disputeOf, type ServiceDigest } from './service-digest.ts';
 
-/** Two minutes under load. A member that is further behind is compared when it has caught up. */
+/**
+ * The number of recent digests to keep, which covers two minutes under load. A member that is further behind is
+ * compared when it has caught up.
+ */
 const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -30,9 +34,9 @@ interface ServiceDigests {
 }
 
 export class DigestExchange {
-  /** The other members are told about this. */
+  /** Whether this member is rebuilding its state. Its digests tell the other members about that. */
   isRebuilding = false;
-  /** Set by each digest of this member. */
+  /** It is set to true whenever this member has a new digest. */
   hasUnsentDigest = false;
   readonly #memberId: number;
   #voters: Voters;
@@ -62,7 +66,10 @@ export class DigestExchange {
     return Math.min(...[...this.#byService.values()].map(({ logPosition }) => logPosition));
   }
 
-  /** The comparisons that matter now. A digest covers all earlier ones since the last snapshot. */
+  /**
+   * The comparisons that matter now: for each service the last disputed one, the one at the last snapshot, and the
+   * newest one. Older comparisons are not needed, because a digest covers all earlier digests since the last snapshot.
+   */
   get current(): Comparison[] {
     const current: Comparison[] = [];
     for (const { lastDisputed, snapshots, recent } of this.#byService.values()) {
@@ -80,7 +87,7 @@ export class DigestExchange {
     return [...this.#byService.keys()].flatMap((serviceId) => this.#find(serviceId, logPosition) ?? []);
   }
 
-  /** The last position before a digest at which no member has differed. */
+  /** The last position before the given digest at which all compared members agreed. */
   agreedBefore({ serviceId, startPosition, logPosition }: ServiceDigest): number {
     const agreed = this.#byService
       .get(serviceId)
@@ -109,7 +116,8 @@ export class DigestExchange {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#voters);
       const last = ofService.recent.at(-1);
-      // The new hashes do not cover the old ones, even after a failed snapshot.
+      // The hashes restart at each snapshot, even a failed one. The last comparison before the restart is kept, because
+      // the new hashes do not cover it.
       if (last?.own.logPosition === startPosition) {
         keep(ofService.snapshots, last, KEPT_SNAPSHOTS);
       }
@@ -171,7 +179,7 @@ function keep(list: Comparison[], comparison: Comparison, limit: number): void {
   }
 }
 
-// The digests that the voters have of one service at one position.
+// The comparison of the voters' digests for one service at one position.
 
 export interface MemberDigest extends ServiceDigest {
   readonly memberId: number;
@@ -198,7 +206,7 @@ export class Comparison {
     this.setVoters(voters);
   }
 
-  /** A comparison must not wait for a member that was removed. */
+  /** Updates the voters, so that the comparison does not wait for a member that was removed. */
   setVoters(voters: Voters): void {
     this.#voters = voters;
     this.others = this.others.filter(({ memberId }) => voters.otherIds.includes(memberId));
@@ -219,9 +227,10 @@ export class Comparison {
   }
 
   /**
-   * A later digest of a member replaces its earlier one: it has applied the log again.
+   * Records a member's answer. A new digest replaces the member's earlier digest, because the member has then applied
+   * the log again.
    *
-   * @param other undefined if the member has no digest.
+   * @param other the member's digest; undefined if it has none.
    * @returns false unless the member is a voter.
    */
   add(memberId: number, other: MemberDigest | undefined): boolean {

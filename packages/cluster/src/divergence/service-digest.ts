@@ -28,7 +28,10 @@ export const DIFFERENCES = {
 
 export type Difference = keyof typeof DIFFERENCES;
 
-/** Compares two digests of the same part of the log. A service that knows its role may answer according to it. */
+/**
+ * Compares two digests of the same part of the log. Answers are not compared if the roles differ and a service knows
+ * its role, because such a service may answer according to its role.
+ */
 function differenceOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const counts: Record<Difference, boolean> = {
     entryHash: true,
@@ -39,7 +42,10 @@ function differenceOf(a: ServiceDigest, b: ServiceDigest): Difference | undefine
   return (Object.keys(DIFFERENCES) as Difference[]).find((name) => counts[name] && a[name] !== b[name]);
 }
 
-/** A difference that is an alarm even without a majority. Answers that name their member differ everywhere. */
+/**
+ * Finds a difference that raises an alarm even without a majority. Different answers do not count if a service knows
+ * its member id, because answers that contain this id differ on every member.
+ */
 export function disputeOf(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const difference = differenceOf(a, b);
   return difference === 'answerHash' && (a.knowsMemberId || b.knowsMemberId) ? undefined : difference;
@@ -70,7 +76,10 @@ export function findMajorityAgainst<Digest extends ServiceDigest>(
   return undefined;
 }
 
-/** Another version may write the same state in another format. */
+/**
+ * Whether both digests have snapshots that can be compared. That needs the same application version, because another
+ * version may write the same state in another format.
+ */
 function haveComparableSnapshots(a: ServiceDigest, b: ServiceDigest): boolean {
   return a.hasSnapshot && b.hasSnapshot && a.appVersion === b.appVersion;
 }

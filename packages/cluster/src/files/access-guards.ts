@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An empty file in the cluster directory says that the member has had an authenticator, and another one that it has had
- * an authorisation service. A forgotten setting would otherwise open the member's data to everybody. See ADR 228.
+ * Keeps a member from starting without the access checks that it had before. One empty file in the cluster directory
+ * records that the member has had an authenticator, and another file records an authorisation service. Without these
+ * files, a forgotten setting would open the member's data to everybody. See ADR 228.
  */
 import { ConfigurationError, type Files } from '@aeron/core/internal';
 import { guardsOf, type MemberPolicy, POLICY_ROWS } from '../config/member-policy.ts';

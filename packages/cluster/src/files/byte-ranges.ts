@@ -13,7 +13,7 @@ export function rangeAt<Range extends ByteRange>(ranges: readonly Range[], posit
   return ranges.find(({ from, to }) => from <= position && position < to);
 }
 
-/** Ranges that touch become one. */
+/** Returns the list with one more range. Ranges that overlap or touch are merged. */
 export function withRange(ranges: readonly ByteRange[], { from, to }: ByteRange): ByteRange[] {
   const touched = ranges.filter((each) => each.to >= from && each.from <= to);
   const joined = { from: Math.min(from, touched[0]?.from ?? from), to: Math.max(to, touched.at(-1)?.to ?? to) };

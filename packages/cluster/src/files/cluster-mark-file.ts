@@ -43,7 +43,10 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 's
   /** Set only for a CONTAINER. */
   readonly serviceId: number;
   readonly markDirectory: string;
-  /** The directory is known to be that of a member. Then a wrong type or version is damage, and is overwritten. */
+  /**
+   * Whether the directory is known to belong to a member. If so, a wrong type or version in the mark file is treated as
+   * damage, and is overwritten.
+   */
   readonly isOwn?: boolean;
   /** The length in bytes. */
   readonly errorBufferLength: number;
@@ -55,7 +58,7 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'notice' | 's
 const HEADER_LENGTH = 8192;
 /** Page size of mark files. It suits all platforms: a longer page only wastes the end of the file. */
 export const FILE_PAGE_SIZE = 4096;
-/** The mark follows all fields of Java Aeron. */
+/** The offset of the lock mark, which comes after all header fields of Java Aeron. */
 const LOCK_MARK_OFFSET = 120;
 /** Tells waiting tools that the start has failed. */
 const FAILED_VERSION = -1;
@@ -64,7 +67,10 @@ const FAILED_VERSION = -1;
 const OLD_LAYOUT = layoutFrom(0);
 const LAYOUT: MarkFileLayout = layoutFrom(CLUSTER_MARK_SCHEMA.header.length);
 
-/** Name of a mark file, or with `lnk` of the file that says in which directory it is. */
+/**
+ * The name of a mark file. With the extension `lnk`, it is the name of the link file, which holds the mark file's
+ * directory.
+ */
 export function clusterMarkFileName(component: ClusterComponent, serviceId: number, extension: 'dat' | 'lnk'): string {
   return component === 'CONTAINER' ? `cluster-mark-service-${serviceId}.${extension}` : `cluster-mark.${extension}`;
 }

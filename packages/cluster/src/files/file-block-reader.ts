@@ -8,23 +8,23 @@ import { differ, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWindow } fro
 /** The most that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** The step of a task that has used the local disk, and waits for nothing. */
+/** The step name that a task yields when it uses the local disk. Such a task is not waiting for anything. */
 export const DISK_STEP = 'USE_DISK';
 
-/** Whole blocks, with the checksums of the file at both ends where those are known. */
+/** A range of whole blocks, with the file's checksums at both ends of the range, where they are known. */
 export interface Stretch extends ByteRange {
   readonly previousChecksum?: number | undefined;
   readonly checksum?: number | undefined;
-  /** It has blocks of another incarnation, which look intact. */
+  /** Whether the range has blocks of another incarnation. Such blocks look intact. */
   readonly isForeign?: boolean | undefined;
 }
 
-/** Intact blocks of which each continues the one before it. The bytes include the headers. */
+/** A sequence of intact blocks, each of which continues the block before it. `bytes` includes the block headers. */
 export interface Run extends FileBlockHeader {
   readonly bytes: Uint8Array;
 }
 
-/** Returns fewer bytes only at the end of the copy. */
+/** Reads from one copy of a file. It returns fewer than `length` bytes only at the end of the copy. */
 export type ReadBytes = (position: number, length: number) => Task<Uint8Array>;
 
 export function readerOfPath(files: Files, path: string): ReadBytes {
@@ -58,9 +58,9 @@ export class FileBlockReader {
   readonly #limit: number;
   #copyEnd: number;
   #window: FileWindow;
-  /** The read that is on its way while the window is verified. */
+  /** The read-ahead that runs while the current window is verified. */
   #ahead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
-  /** What the last search has passed over. */
+  /** The range that the last search for a block header has skipped. */
   #searched: ByteRange = { from: 0, to: 0 };
 
   /** @param limit the end of a block. Nothing is read after it. */
@@ -72,7 +72,7 @@ export class FileBlockReader {
     this.#window = new FileWindow(name, 0, NO_BYTES);
   }
 
-  /** @returns undefined if no intact block begins here. */
+  /** Reads the run of intact blocks at `position`. @returns undefined if no intact block begins there. */
   *runAt(position: number): Task<Run | undefined> {
     if (this.#wasSearched(position)) {
       return undefined;
@@ -88,7 +88,9 @@ export class FileBlockReader {
     return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
   }
 
-  /** Where the next block may begin after a damaged one; the limit if there is none. */
+  /**
+   * Skips a damaged block. It returns the position at which the next block may begin, or the limit if no block follows.
+   */
   *skip(position: number): Task<number> {
     if (this.#wasSearched(position)) {
       return this.#searched.to;
@@ -120,7 +122,7 @@ export class FileBlockReader {
     return this.#searched.from <= position && position < this.#searched.to;
   }
 
-  /** Afterwards the window has as much of the range as the copy has. */
+  /** Loads a range into the window, as far as the copy has that range. */
   *#load(from: number, to: number): Task<void> {
     const window = this.#window;
     const isWithin = window.from <= from && from <= window.to;
@@ -136,7 +138,7 @@ export class FileBlockReader {
     this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
   }
 
-  /** The first step of a read sends its request. */
+  /** Starts a read. It runs the first step of the read's task at once, because that step sends the request. */
   #begin(position: number) {
     const task = this.#readOrEnd(position, Math.min(READ_LENGTH, this.#limit - position));
     const first = task.next();
@@ -208,7 +210,10 @@ function* addDamageOf(reader: FileBlockReader, stretch: Stretch, damaged: Stretc
   };
   let checksum = stretch.previousChecksum;
   let runStart = stretch.from;
-  /** What follows a position says which checksum the file must have there. */
+  /**
+   * Checks the file's checksum at position `to` against the `expected` one, which the following data gives. If they
+   * differ, the run before `to` is from another incarnation.
+   */
   const expect = (to: number, expected: number | undefined): void => {
     if (runStart < to && differ(checksum, expected)) {
       add({ from: runStart, to, checksum: expected, isForeign: true });

@@ -17,20 +17,20 @@ const PREVIOUS_OFFSET = 4;
 const CHECKSUM_OFFSET = 8;
 const CHECK_OFFSET = 12;
 
-/** What one append has added to a file, or a stretch that this member can't read. */
+/** The data of one append to a file, or a range of the file that this member can't read. */
 export interface FileBlock {
   /** Where it begins in the file. */
   readonly position: number;
   /** Where the next one begins. */
   readonly end: number;
-  /** What was appended. Undefined if the stretch is damaged or given up. */
+  /** The appended bytes. It is undefined if the range is damaged or has been given up. */
   readonly bytes: Uint8Array | undefined;
 }
 
 /** The start of a file, or all of it. */
 export interface FilePrefix {
   readonly length: number;
-  /** That of its last block; 0 without any. */
+  /** The checksum of the last block in the prefix, or 0 if the prefix is empty. */
   readonly checksum: number;
 }
 
@@ -95,7 +95,10 @@ export class FileWindow {
     return this.#bytes.subarray(from - this.from, to - this.from);
   }
 
-  /** @returns undefined unless an intact header is here, whose block ends within the limit. */
+  /**
+   * Reads the block header at `position`.
+   * @returns undefined unless the header is intact and its block ends within `limit`.
+   */
   headerAt(position: number, limit: number): FileBlockHeader | undefined {
     const length = position + FILE_BLOCK_HEADER_BYTES > this.to ? 0 : this.#word(position);
     if (length < FILE_BLOCK_HEADER_BYTES || length > MAX_FILE_BLOCK_LENGTH || position + length > limit) {
@@ -133,8 +136,8 @@ export class FileWindow {
   }
 
   /**
-   * Where a damaged block ends, by what is left of its header. This comes before a search for any header, because the
-   * bytes of the block may imitate one.
+   * Finds the end of a damaged block from what is left of its header. Try this before searching for any intact header,
+   * because the block's data may contain bytes that look like a header.
    */
   endOfDamaged(position: number, limit: number): number | undefined {
     const header = this.headerAt(position, limit);
@@ -152,10 +155,10 @@ export class FileWindow {
   }
 
   /**
-   * Covers a range without holes. Blocks that the next one does not continue are of another incarnation, so they count
-   * as damage.
+   * Splits a range into blocks that cover it without gaps. If a block's checksum does not continue from the preceding
+   * blocks, those preceding blocks are from another incarnation, and count as damage.
    *
-   * @param lastChecksum that of the file up to `to`, if it is known.
+   * @param lastChecksum the checksum of the file up to `to`, if it is known.
    */
   split(from: number, to: number, lastChecksum?: number): FileBlock[] {
     const blocks: FileBlock[] = [];

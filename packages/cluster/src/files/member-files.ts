@@ -64,7 +64,7 @@ interface PlannedChange {
 export interface MemberFilesOptions {
   /** Whether other voters, if there are any, can replace what is lost. */
   readonly canRepair: boolean;
-  /** Says which member starts, or undefined if that is not known yet. Backups and tools leave it out. */
+  /** Decides which member starts, or returns undefined if that is not known yet. Backups and tools omit this option. */
   readonly identify?: (found: MemberRecord) => StoredMembership | undefined;
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
@@ -80,13 +80,19 @@ export class MemberFiles {
   readonly #logFile: MemoryFile;
   #record: MemberRecord;
   #commitPosition: number;
-  /** The copy that takes the commit position until the next sync; 'failed' after an error. */
+  /**
+   * The open copy of the record to which the commit position is written until the next sync. It is 'failed' after an
+   * error.
+   */
   #commitFile: OpenFile | 'failed' | undefined;
   #commitCopy: Name = FIRST_COPY;
   #isChanging = false;
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
-  /** The change that is being synced. Only its first copy is known to have its generation. */
+  /**
+   * The change that is being synced in the background. Only the first copy of the record is known to have the
+   * generation of this change.
+   */
   #background: PlannedChange | undefined;
 
   /**
@@ -131,9 +137,10 @@ export class MemberFiles {
   }
 
   /**
-   * Raises the commit position. It survives the end of the process at once, and a power cut after `syncCommit`.
+   * Raises the stored commit position. The new value survives a crash of the process at once, and survives a power
+   * failure after `syncCommit`.
    *
-   * @param position the log of this member must be durable up to there.
+   * @param position the new commit position. This member's log must be durable up to it.
    */
   recordCommit(position: number): void {
     if (position <= this.#commitPosition) {
@@ -153,7 +160,10 @@ export class MemberFiles {
     }
   }
 
-  /** Syncs the commit position in the background. The copies take turns, so that damage to one loses little. */
+  /**
+   * Syncs the commit position in the background. The two copies of the record take turns, so that little is lost if one
+   * copy is damaged.
+   */
   syncCommit(): void {
     try {
       if (this.#commitFile !== 'failed') {
@@ -165,7 +175,7 @@ export class MemberFiles {
     }
   }
 
-  /** @param editLog changes `recordingLog` in the same atomic step. */
+  /** Changes the record, atomically and durably. @param editLog changes `recordingLog` in the same atomic step. */
   change(changes: Changes, editLog?: () => void): void {
     this.#isChanging = true;
     try {
@@ -183,7 +193,8 @@ export class MemberFiles {
   }
 
   /**
-   * As `recordingLog.sync`, without blocking the thread. Any other change completes this one first, and blocks for it.
+   * Like `recordingLog.sync`, but it does not block the thread. If another change comes meanwhile, that change blocks
+   * until it has completed this one.
    *
    * @throws Error of the disk.
    */
@@ -242,7 +253,10 @@ export class MemberFiles {
     return { record, names };
   }
 
-  /** Nobody will learn whether the running sync fails, so its file is written again. */
+  /**
+   * Completes the background change now, blocking the thread. The file that is being synced is written again, because
+   * the result of its running sync will never be checked.
+   */
   #completeBackground(): void {
     const change = this.#background;
     if (change !== undefined) {
@@ -297,11 +311,13 @@ export class MemberFiles {
       throw new AeronError('FILE_ACCESS', `${found.repairCause?.reason}: path=${this.#directory}. ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
-    // Otherwise a crash has interrupted a change, which is not damage.
+    // Files that differ from the record count as damaged only if both copies have the same generation. Otherwise a
+    // crash has interrupted a change.
     const wasAtRest = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
     const damagedNames = wasAtRest ? NAMES.filter((name) => !this.#agrees(name, found)) : [];
 
-    // A killed process or a failed sync may have left any file or name in the page cache only, so all are written.
+    // All files are written again, because a killed process or a failed sync may have left any file or directory entry
+    // only in the page cache.
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
@@ -312,8 +328,10 @@ export class MemberFiles {
     this.#files.syncDirectory(this.#directory);
     syncNamesAbove(this.#files, this.#directory);
     if (isLost) {
-      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, recordingLog); // for a human
-      this.#write(record, [worse]); // before the evidence is overwritten
+      // keeps the damaged file for a person to inspect
+      replaceFile(this.#files, `${this.#pathOf(RECORDING_LOG_NAME)}.damaged`, recordingLog);
+      // The loss is recorded first, because the next write overwrites the evidence for it.
+      this.#write(record, [worse]);
     }
     this.#write(record, [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, worse, best]);
     this.#reportRestored(damagedNames);
@@ -330,7 +348,10 @@ export class MemberFiles {
       : decodeRecord(this.#read(name), this.#pathOf(name))?.generation === record.generation;
   }
 
-  /** A tool may invalidate snapshots while the member runs. The next write must not undo that. */
+  /**
+   * Copies into memory the invalidations that a tool has made in recording.log. A tool may invalidate snapshots while
+   * the member runs, and the next write must not undo that.
+   */
   #adoptInvalidations(): void {
     const content = this.#read(RECORDING_LOG_NAME);
     const found = changeOf(content, this.#record) === 'edited' ? (plausibleEntries(content) ?? []) : [];
@@ -340,7 +361,10 @@ export class MemberFiles {
     this.recordingLog.invalidate((entry) => invalidKeys.has(keyOf(entry)));
   }
 
-  /** Writes and syncs one file after the other. A write in place takes one sync instead of two, and no free space. */
+  /**
+   * Writes and syncs one file after the other. Files are written in place where possible, which needs one sync instead
+   * of two, and no free space.
+   */
   #write(record: MemberRecord, names: readonly Name[]): void {
     for (const name of names) {
       this.#writeFile(record, name, (file) => file.syncData());
@@ -348,8 +372,9 @@ export class MemberFiles {
   }
 
   /**
-   * The record has all of recording.log, and the scrub completes that file later. So a member whose disk is full can
-   * still start, and note that it deletes something.
+   * Writes one file, but tolerates a full disk when recording.log must grow. The record contains all of recording.log,
+   * and the scrub completes that file later. So a member whose disk is full can still start, and can record that it
+   * deletes something.
    */
   #writeFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
     try {
@@ -363,7 +388,11 @@ export class MemberFiles {
     }
   }
 
-  /** @returns undefined if the file had to be replaced. Then it is on the disk. */
+  /**
+   * Writes one file, in place if possible, and calls `sync` on it.
+   *
+   * @returns the result of `sync`, or undefined if the file had to be replaced. A replaced file is already on the disk.
+   */
   #putFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
     const length = this.#lengthOf(name);
     const isInPlace = {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The record of a member: who it is, and all that it has promised. See ADR 180. Each of its two copies begins with
- * format headers. This follows them:
+ * The record of a member: its identity, and everything that it has promised. See ADR 180. Each of the two copies begins
+ * with format headers, which are followed by this layout:
  *
  *     0               20        24            28           32
  *     | commit position | CRC-32C | JSON length | log length | JSON | content of recording.log | unused |
  *
- * The commit position changes with each commit, so it has a checksum of its own, and is written alone.
+ * The commit position changes with each commit, so it has its own checksum and is written separately.
  */
 
 import { createChecksum } from '@aeron/archive/internal';
@@ -41,7 +41,10 @@ export interface MemberRecord extends StartRecord {
   readonly vote: Vote;
   /** The terms and snapshots, as recording.log holds them. */
   readonly recordingLog: Uint8Array;
-  /** Ties the archive to this record: the recording of the log, and what tells it from others with the same id. */
+  /**
+   * Ties the archive to this record. It has the id of the log's recording, and an `origin` that distinguishes this
+   * recording from those with the same id in other archives.
+   */
   readonly logOrigin?: { readonly recordingId: number; readonly origin: string } | undefined;
   /** The latest term that recording.log has ever had. */
   readonly latestTermId: number;
@@ -51,19 +54,28 @@ export interface MemberRecord extends StartRecord {
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
   readonly repairCause?: RepairCause | undefined;
-  /** The log may lack entries that the member has confirmed. That lasts until it has completed an election. */
+  /**
+   * Whether the log may lack entries that the member has confirmed. It stays true until the member has completed an
+   * election.
+   */
   readonly isRejoining: boolean;
-  /** Copies of snapshots that may not have reached recording.log. See ADR 161. */
+  /** Snapshots that the member has begun to copy, and that recording.log may not list yet. See ADR 161. */
   readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
-  /** The recordings that an installation has replaced. They are deleted when the member has caught up. */
+  /**
+   * The recordings that were replaced when the member installed another member's snapshots. They are deleted when the
+   * member has caught up.
+   */
   readonly retiredRecordingIds: readonly number[];
-  /** Where the majority has last outvoted the services, and how often in a row. See ADR 67. */
+  /**
+   * The log position at which a majority last disagreed with this member's services, and how many times in a row that
+   * has happened. See ADR 67.
+   */
   readonly divergence?: { readonly logPosition: number; readonly count: number } | undefined;
 }
 
 /** The content of a cluster directory. */
 export interface FoundFiles {
-  /** One for each copy that exists; undefined if it is not intact. */
+  /** One element for each copy of the record that exists. An element is undefined if its copy is not intact. */
   readonly copies: readonly (MemberRecord | undefined)[];
   /** A missing file counts as empty. */
   readonly recordingLog: Uint8Array;
@@ -114,11 +126,11 @@ let checksum: ReturnType<typeof createChecksum> | undefined;
 const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
 
 /**
- * Decides what the member has promised. The newest intact copy counts. Java Aeron's files count only where Java
- * Aeron or a tool has changed them.
+ * Reconstructs the member's record from the files that were found. The newest intact copy counts. The files in Java
+ * Aeron's format count only where Java Aeron or a tool has changed them.
  *
- * @param diskId for a directory without a record.
- * @returns a record with `repairCause` if the member may have promised more than it says.
+ * @param diskId the id to use if the directory has no record.
+ * @returns the record. It has a `repairCause` if the member may have promised more than the record says.
  */
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
@@ -142,7 +154,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       ? { ...record, vote }
       : lose(record, 'files of the cluster directory are damaged, and no copy of its record is intact');
   }
-  // Each disk counts its generations from 0, so either copy may be the old one.
+  // Copies from different disks can't be ordered, because each disk counts its generations from 0. So either copy may
+  // be the old one.
   if (intact.some((copy) => copy.diskId !== known.diskId)) {
     return lose(
       { ...known, incarnationId: undefined, origin: undefined },
@@ -150,7 +163,7 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
     );
   }
   const change = changeOf(recordingLog, known);
-  // A flipped bit changes only one of the two fields.
+  // A real new vote changes both the term and the timestamp, whereas a flipped bit changes only one of them.
   const hasVoted =
     vote !== undefined && vote.candidateTermId > known.vote.candidateTermId && vote.timestamp !== known.vote.timestamp;
   const record = {
@@ -166,7 +179,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   if (change === 'damaged' && recordingLog.length > known.recordingLog.length) {
     return lose(record, `${RECORDING_LOG_NAME} is damaged, and may have had entries that the record lacks`);
   }
-  // A crash tears only one file. So a single copy that the other files contradict may be an old one.
+  // A crash tears only one file. So if only one copy is intact and the other files contradict it too, no crash explains
+  // that, and the copy may be outdated.
   const agrees = change !== 'damaged' && vote?.candidateTermId === record.vote.candidateTermId;
   return agrees || intact.length > 1
     ? record
@@ -174,8 +188,9 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
 }
 
 /**
- * Tells damage to recording.log from the work of those who don't know the record. A tool has `edited` the file if it
- * has sorted it or invalidated whole sets of snapshots. A Java member has `continued` it.
+ * Classifies how recording.log differs from the record. This tells damage apart from changes by programs that don't
+ * know the record. The file is `edited` if a tool has sorted it or has invalidated whole sets of snapshots. It is
+ * `continued` if a Java member has added to it.
  */
 export function changeOf(
   content: Uint8Array,
@@ -191,7 +206,7 @@ export function changeOf(
   if (isSeeded(known, found)) {
     return 'seeded';
   }
-  // A member never shortens the file, so an older copy of it is never longer.
+  // A member never shortens the file, so a longer file can't be an outdated version.
   if ((content.length > recordingLog.length || lastTermId(found) > latestTermId) && keepsTerms(known, found)) {
     return 'continued';
   }
@@ -217,21 +232,24 @@ export function plausibleEntries(content: Uint8Array): Entries | undefined {
   return isOrdered ? entries : undefined;
 }
 
-/** One for each copy that exists; undefined if it is not intact. It changes nothing. */
+/**
+ * Reads the copies of the record that exist, without changing any file. An element is undefined if its copy is not
+ * intact.
+ */
 export function readCopies(files: Files, directory: string): (MemberRecord | undefined)[] {
   return COPY_NAMES.map((name) => `${directory}/${name}`)
     .filter((path) => files.kind(path) !== 'none')
     .map((path) => decodeRecord(files.read(path), path));
 }
 
-/** The newest intact copy. It changes nothing. */
+/** Reads the newest intact copy of the record, without changing any file. */
 export function readNewestCopy(files: Files, directory: string): MemberRecord | undefined {
   return readCopies(files, directory)
     .filter((copy) => copy !== undefined)
     .sort((a, b) => b.generation - a.generation || b.commitPosition - a.commitPosition)[0];
 }
 
-/** For a disk or an incarnation: 48 bits, and never 0. */
+/** Returns a random id for a disk or an incarnation. It has 48 bits, and is never 0. */
 export function randomId(host: Platform['host']): number {
   return (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1;
 }
@@ -257,8 +275,9 @@ export function encodeRecord({ recordingLog, ...fields }: MemberRecord): Uint8Ar
 }
 
 /**
- * @returns the bytes behind the format headers, which are valid until the next call. They count only in this
- * generation.
+ * Encodes the commit position for a record of the given generation. In a record of any other generation, it is ignored.
+ *
+ * @returns the bytes to write directly after the format headers. They are valid until the next call.
  */
 export function encodeCommitPosition(generation: number, commitPosition: number): Uint8Array {
   commitSlot.putInt64(0, generation);
@@ -297,7 +316,9 @@ function importLog(recordingLog: Uint8Array) {
 }
 
 /**
- * Positions begin at 0 again, so this is a new incarnation. All members have the same files, so one may copy another's.
+ * Imports a recording.log that was seeded from a snapshot. Log positions begin at 0 again, so this is a new
+ * incarnation. The member id is cleared, because all members now have the same files, and one member may use a copy of
+ * another's.
  */
 function importSeed(known: MemberRecord, recordingLog: Uint8Array): Partial<MemberRecord> {
   const seedIds = (plausibleEntries(recordingLog) ?? []).filter(isSeed).map(({ recordingId }) => recordingId);
@@ -321,7 +342,7 @@ function keepsTerms(known: Entries, found: Entries): boolean {
   return termsOf(known).every((term) => keys.has(keyOf(term)));
 }
 
-/** Seeding drops all terms, and moves the newest snapshots to position 0. */
+/** Whether `found` is the result of seeding, which drops all terms and moves the newest snapshots to position 0. */
 function isSeeded(known: Entries, found: Entries): boolean {
   const newestSeed = (entries: Entries): number =>
     Math.max(-1, ...entries.filter(isSeed).map(({ recordingId }) => recordingId));
@@ -343,7 +364,10 @@ function isEdited(known: Entries, found: Entries): boolean {
   return JSON.stringify(expected) === JSON.stringify(found);
 }
 
-/** What a running member has in its record. Of the two copies, at most one is being written. */
+/**
+ * Reads the member id and the members from the record of a running member. That is safe, because at most one of the two
+ * copies is being written at any time.
+ */
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readCopies(files, directory).find((copy) => copy !== undefined) ?? {};
   if (memberId === undefined || configuration === undefined) {

@@ -4,7 +4,7 @@ import type { OpenFile } from '@aeron/core/internal';
 /** The calls that recording.log makes to its file. */
 export type EntryFile = Pick<OpenFile, 'length' | 'path' | 'read' | 'syncData' | 'write'>;
 
-/** Collects writes, so that its owner can store all of them at once. */
+/** A file in memory. It collects writes, so that its owner can store all of them at once. */
 export class MemoryFile implements EntryFile {
   readonly path: string;
   readonly syncData: () => void;
@@ -16,7 +16,7 @@ export class MemoryFile implements EntryFile {
     this.#content = content;
   }
 
-  /** Each write replaces the array, so the caller may keep it. */
+  /** The present content. The caller may keep the array, because each write replaces it instead of changing it. */
   get content(): Uint8Array {
     return this.#content;
   }

@@ -24,7 +24,10 @@ const FIRST_ENTRY_OFFSET = 8;
 const ALIGNMENT = 8;
 const CANDIDATE_TERM_LENGTH = 24;
 const USED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
-/** More elections than any cluster has. Random bytes almost always exceed it. */
+/**
+ * The highest plausible term id. No cluster has this many elections, and random bytes almost always give a higher
+ * number.
+ */
 const MAX_TERM_ID = 2 ** 40;
 
 const { templateId: CANDIDATE_TERM } = NODE_STATE_SCHEMA.messages.CandidateTerm;
@@ -40,7 +43,10 @@ export interface Vote {
 
 export const NO_VOTE: Vote = { candidateTermId: -1, logPosition: -1, timestamp: -1 };
 
-/** @param length by default the result ends with the footer. */
+/**
+ * Encodes the content of node-state.dat.
+ * @param length the length of the result. By default, the result ends with the footer.
+ */
 export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
   const content = AtomicBuffer.allocate(length);
   content.putInt32(NODE_STATE_HEADER_VERSION_OFFSET, CLUSTER_PROTOCOL_VERSION);

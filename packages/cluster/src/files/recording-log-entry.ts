@@ -160,8 +160,8 @@ export function snapshotSets(
 }
 
 /**
- * The newest valid set, for tools that don't know the number of services. The module's entry is written last, so it
- * completes its set.
+ * The newest valid snapshot set, for tools that don't know the number of services. The consensus module's entry is
+ * written last, so a set that has this entry is complete.
  */
 export function latestSnapshots(entries: readonly RecordingLogEntry[]): SnapshotEntries | undefined {
   const snapshots = entries.filter(({ type }) => type === 'SNAPSHOT');
@@ -183,8 +183,8 @@ export function snapshotsForQuery(
 }
 
 /**
- * The newest set of each standby, if it is newer than the local ones. They are sorted in the order in which to try
- * them.
+ * The newest snapshot set of each standby, if that set is newer than the local snapshots. The result is sorted in the
+ * order in which to try the sets.
  */
 export function standbyCandidates(entries: readonly RecordingLogEntry[], serviceCount: number): SnapshotEntries[] {
   const localPosition = snapshotSets(entries, serviceCount).at(-1)?.[0].logPosition ?? -1;

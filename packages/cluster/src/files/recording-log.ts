@@ -51,8 +51,8 @@ export class RecordingLog {
   #stored: StoredEntry[];
 
   /**
-   * @param file that of a member is in memory, and its changes go through `MemberFiles`.
-   * @throws AeronError FILE_ACCESS if it is damaged.
+   * @param file the file with the entries. A member passes a file in memory, whose changes `MemberFiles` stores.
+   * @throws AeronError FILE_ACCESS if the file is damaged.
    */
   constructor(file: EntryFile) {
     this.#file = file;
@@ -75,8 +75,9 @@ export class RecordingLog {
   }
 
   /**
-   * Adds an open term, and ends the one before it where the new one begins. Missing terms, in which no leader was
-   * found, are filled in as empty ones. A term that is there already is opened again. Returns once it is on the disk.
+   * Adds an open term, and ends the previous term where the new one begins. Skipped terms, in which no leader was
+   * elected, are filled in as empty terms. If the term is already stored, it is opened again. The method returns once
+   * the change is on the disk.
    */
   storeTerm(term: NewTerm): void {
     const last = this.terms.at(-1);
@@ -94,7 +95,8 @@ export class RecordingLog {
     if (last !== undefined) {
       this.#writeLogPosition(last, termBaseLogPosition);
     }
-    // A log without terms begins with term 0, or with that of its snapshot after a start from a snapshot alone.
+    // A log without terms begins with term 0. If the member has started from a snapshot alone, the log begins with that
+    // snapshot's term.
     const firstTermId = last === undefined ? (this.snapshots[0]?.leadershipTermId ?? 0) : last.leadershipTermId + 1;
     for (let id = firstTermId; id < leadershipTermId; id++) {
       this.#append({ ...termEntry(term), leadershipTermId: id, logPosition: termBaseLogPosition });
@@ -110,7 +112,10 @@ export class RecordingLog {
     this.#writeLogPosition(term, logPosition);
   }
 
-  /** Ends the log with a term and a position, and removes what is after them. Returns once that is on the disk. */
+  /**
+   * Removes the entries of all terms after `leadershipTermId`, and ends that term at `logPosition`. Returns once the
+   * change is on the disk.
+   */
   truncate(leadershipTermId: number, logPosition: number): void {
     this.#remove((entry) => entry.leadershipTermId > leadershipTermId);
     if (this.terms.some((entry) => entry.leadershipTermId === leadershipTermId)) {
@@ -145,7 +150,8 @@ export class RecordingLog {
   }
 
   /**
-   * Removes the snapshots beyond a log position, and syncs. If they were only invalid, a validation would restore them.
+   * Removes the snapshots beyond a log position, and syncs. Marking them as invalid is not enough, because a later
+   * validation would make them valid again.
    */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of this.entries) {
@@ -200,7 +206,8 @@ export class RecordingLog {
   }
 
   #append(entry: RecordingLogEntry): void {
-    // A full disk can leave the start of an entry. With padding after it, that would be read as a term.
+    // The new entry overwrites any partial entry that a full disk has left at the end of the file. If padding followed
+    // such a remnant, it would be read as a term.
     const offset = this.#stored.reduce(
       (end, stored) => Math.max(end, stored.offset + entryLength(stored.entry)),
       Math.max(0, alignEntry(this.#file.length() - (RECORDING_LOG_ENTRY_BLOCK_LENGTH - 1))),
@@ -221,7 +228,10 @@ export class RecordingLog {
     }
   }
 
-  /** Marks each aligned part of a long entry. Without the entry's length, readers would take the parts for entries. */
+  /**
+   * Marks entries as removed. Each aligned part of a long entry gets its own mark, because readers don't know the
+   * length of a removed entry, and would take its other parts for entries.
+   */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#stored.filter((stored) => isRemoved(stored.entry))) {
       for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
@@ -265,7 +275,8 @@ function isSameSnapshot(a: RecordingLogEntry, b: RecordingLogEntry): boolean {
 }
 
 export function readAll(file: EntryFile): StoredEntry[] {
-  const fileLength = file.length(); // once, because a running member may append while a tool reads
+  // The length is read only once, because a running member may append while a tool reads.
+  const fileLength = file.length();
   const content = AtomicBuffer.allocate(alignEntry(fileLength));
   const length = file.read(0, content.bytes, 0, fileLength);
   const found: StoredEntry[] = [];
@@ -323,7 +334,7 @@ export function readRecordingLog(files: Files, directory: string): IndexedEntry[
   });
 }
 
-/** After a crash the directory has either the old file or the new one. */
+/** Replaces recording.log atomically: after a crash, the directory has either the old file or the new one. */
 export function replaceRecordingLog(files: Files, directory: string, entries: readonly RecordingLogEntry[]): void {
   const path = `${directory}/${RECORDING_LOG_NAME}`;
   replaceFile(files, path, Uint8Array.from(entries.flatMap((entry) => [...encodeEntry(entry)])));

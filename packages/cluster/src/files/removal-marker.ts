@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `removed.txt` says that the cluster has committed the removal of the member in this directory. It keeps the member
- * from starting, and tells a supervisor that it may delete the data. An exit status can't, because a shutdown is a
- * clean end too.
+ * `removed.txt` says that the cluster has committed the removal of the member in this directory. The file keeps the
+ * member from starting, and tells a supervisor that it may delete the data. The exit status can't tell that, because a
+ * removal and a shutdown are both clean exits.
  */
 import { type Files, replaceFile } from '@aeron/core/internal';
 
@@ -16,7 +16,7 @@ export function isRemoved(files: Files, directory: string): boolean {
   return files.kind(`${directory}/${NAME}`) !== 'none';
 }
 
-/** Call it before the directory belongs to a cluster again. */
+/** Deletes the marker. Call it before the directory belongs to a cluster again. */
 export function forgetRemoval(files: Files, directory: string): void {
   if (isRemoved(files, directory)) {
     files.deleteFile(`${directory}/${NAME}`);

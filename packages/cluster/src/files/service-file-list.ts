@@ -16,7 +16,10 @@ import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 /** A file as a snapshot names it. The file on the disk may be longer. */
 export interface ListedFile extends FilePrefix {
   readonly name: string;
-  /** What nobody verifies, repairs or needs. The checksum stays as it was. */
+  /**
+   * The ranges that have been given up: they are no longer verified, repaired or needed. Giving up a range does not
+   * change the file's checksum.
+   */
   readonly givenUp: readonly ByteRange[];
 }
 
@@ -34,7 +37,10 @@ const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 const GIVEN_UP_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
-/** An entry of the list fits a message at the shortest term length. */
+/**
+ * A new entry of the list begins at this length, so that each entry fits into one message even with the shortest term
+ * length.
+ */
 const ENTRY_LENGTH = 4000;
 const DAMAGE_TEXT = 'a file of a service is damaged';
 const FILES_PER_STEP = 200;
@@ -52,7 +58,10 @@ export function serviceFilesDirectory(clusterDirectory: string, serviceId: numbe
   return `${serviceFilesRoot(clusterDirectory)}/${serviceId}`;
 }
 
-/** The suffix makes `..` harmless. Capital letters are spelled out for file systems that ignore case. */
+/**
+ * The name under which a file is stored on disk. The suffix makes the name `..` harmless. Capital letters are escaped,
+ * because some file systems ignore case.
+ */
 export function storedName(name: string, kind: FileKind = 'dat'): string {
   return `${name.replace(/[A-Z]/g, (letter) => `+${letter.toLowerCase()}`)}.${kind}`;
 }
@@ -78,7 +87,10 @@ function nameOfStem(stem: string): string {
   return stem.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Removes and returns what readers have told the archive. Nothing of it is verified. */
+/**
+ * Returns and deletes the damage reports that readers of these files have sent to the archive. The reports are not
+ * verified.
+ */
 export function takeDamageReports(files: Files, directory: string): { name: string; position: number }[] {
   const path = `${directory}/${DAMAGE_REPORTS_NAME}`;
   if (files.kind(path) === 'none') {
@@ -98,7 +110,7 @@ export function deleteIfPresent(files: Files, path: string): void {
   }
 }
 
-/** The mark is empty, so that it fits on a full disk. */
+/** Marks a file as unverified or needed. The marker is an empty file, so that it fits on a full disk. */
 export function markFile(files: Files, directory: string, name: string, kind: Exclude<FileKind, 'dat'>): void {
   files.createDirectories(directory);
   files.open(filePath(directory, name, kind), 'open-or-create').close();
@@ -139,7 +151,7 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
   }
 }
 
-/** All of a file that follows a prefix and is not given up. */
+/** The ranges of a file that come after the prefix `after` and have not been given up. */
 export function neededStretches({ length, checksum, givenUp }: ListedFile, after = NO_PREFIX): Stretch[] {
   return stretchesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, givenUp);
 }
@@ -158,7 +170,10 @@ export function foundText({ damaged, problem }: FoundDamage): string {
   return `${problem}: ${rangesText(damaged)}`;
 }
 
-/** Compares a directory with a snapshot that has counted there. It reads only files that are unverified or short. */
+/**
+ * Finds the listed files that are incomplete in a directory. The list must come from a snapshot that was already
+ * accepted for this directory, because only files that are unverified or too short are read.
+ */
 export function* findIncompleteFiles(
   files: Files,
   directory: string,
@@ -181,7 +196,7 @@ export function* findIncompleteFiles(
   return incomplete;
 }
 
-/** @returns undefined if nothing lacks. */
+/** Describes the incomplete files for an error text. @returns undefined if there are none. */
 export function missingDataText(directory: string, incomplete: readonly IncompleteFile[]): string | undefined {
   const [first] = incomplete;
   const more = incomplete.length > 1 ? `; it is the first of fileCount=${incomplete.length}` : '';

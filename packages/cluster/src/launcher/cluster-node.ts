@@ -47,15 +47,18 @@ export type NodePart = (typeof NODE_PARTS)[number];
 const IN_ONE_THREAD = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // Each wake-up of a member also wakes its peers, by a heartbeat.
+  // An idle member sleeps for long periods, because each time it wakes up, its heartbeat also wakes its peers.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
 
-/** A former leader follows for this long. The quorum may need it until the other followers have joined the new log. */
+/**
+ * After a leadership transfer, the former leader keeps running as a follower for this long before it closes. The quorum
+ * may need it until the other followers have joined the new log.
+ */
 export const FOLLOW_AFTER_TRANSFER_MS = 300;
 
 export interface ClusterNodeOptions {
-  /** A part that is left out runs in another process. */
+  /** The parts to run in this process. A part that is left out runs in another process. */
   readonly parts: readonly NodePart[];
   readonly sources: NodeSources;
   /** Modules of the services; several get the ids 0, 1, and so on. If there is none, the settings name one. */
@@ -67,7 +70,10 @@ export interface ClusterNodeOptions {
   readonly notice?: (text: string) => void;
   /** Ends the wait of a new member for its cluster. */
   readonly signal?: AbortSignal;
-  /** Each start of the consensus module waits for this. Services in another thread must start again with it. */
+  /**
+   * Each start of the consensus module first waits for this function. Services in another thread need it, because they
+   * must restart together with the module.
+   */
   readonly beforeModuleStart?: () => Promise<void>;
 }
 
@@ -77,8 +83,8 @@ export interface RunningNode extends Part {
 }
 
 /**
- * Launches the parts one after the other. When one of them ends, the others are closed. On `close` a leader first hands
- * over.
+ * Launches the parts one after the other. When one part ends, the others are closed. On `close`, a leader first
+ * transfers leadership.
  *
  * @throws what the parts throw.
  */
@@ -137,18 +143,22 @@ class NodeLauncher {
     this.#agent = new NodeAgent(this.#platform);
   }
 
-  /** The parts close in reverse order. */
+  /** The functions that start the parts, in order. The parts close in reverse order. */
   starts(): readonly (() => Promise<Part>)[] {
     return [
       ...(this.#has('module') ? [() => this.#startThread()] : []),
       ...(this.#has('driver') ? [() => this.#startDriver()] : []),
       ...(this.#has('archive') ? [() => this.#startArchive()] : []),
-      // Services in another process end with their module, and need a supervisor.
+      // Only services in this process are restarted here. Services in another process end with their consensus module,
+      // and need a supervisor to restart them.
       () => startRestartable(() => this.#memberStarts()),
     ];
   }
 
-  /** The module closes first, or it would take the end of a service for a failure. */
+  /**
+   * The functions that start the services and then the module. The module comes last so that it closes first. Otherwise
+   * it would mistake the end of a service for a failure.
+   */
   #memberStarts(): readonly (() => Promise<Part>)[] {
     this.#agent.needsEventLoop = true;
     const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
@@ -158,7 +168,11 @@ class NodeLauncher {
     ];
   }
 
-  /** If the transfer fails, the others elect a leader as after a crash. @returns undefined if none is needed. */
+  /**
+   * Transfers leadership before a shutdown. If the transfer fails, the other members elect a leader as they do after a
+   * crash.
+   * @returns undefined if no transfer is needed.
+   */
   transferLeadership(): Promise<void> | undefined {
     const module = this.#module;
     if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
@@ -206,7 +220,8 @@ class NodeLauncher {
 
   async #startModule(): Promise<Part> {
     await this.#options.beforeModuleStart?.();
-    // A service in another process may be a Java archive, whose snapshots can be empty without any sign.
+    // The snapshot defaults apply only if all services run in this process and take snapshots. A service in another
+    // process may be a Java program, whose snapshots can be empty without any sign of that.
     const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
     const module = await ConsensusModule.launch({
@@ -243,8 +258,8 @@ class NodeLauncher {
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
- * The module works off a backlog before the others get their turn. Their system calls cost about the same for a short
- * batch and a long one.
+ * While the module has a backlog, it runs up to this many duty cycles before driver and archive get their turn. That
+ * gives them longer batches, and their system calls cost about the same for a long batch as for a short one.
  */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
@@ -252,14 +267,17 @@ const BACKLOG_WORK_COUNT = 10;
 export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
   readonly schedule: Schedule;
-  /** The parts await promises while they start. */
+  /** Whether the event loop must keep running. It must while the parts start, because they await promises. */
   needsEventLoop = true;
 
   constructor(ports: ScheduleDependencies) {
     this.schedule = new Schedule(ports);
   }
 
-  /** The part runs until its agent closes. The module comes last, and can be added again after that. */
+  /**
+   * Adds a part, which runs until its agent closes. The module is the last stage, and can be added again after it has
+   * closed.
+   */
   add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
     const cycles = part === 'module' ? MODULE_CYCLES : 1;
     const doWork = (): number => {
@@ -282,8 +300,9 @@ export class NodeAgent implements Agent {
   }
 }
 
-// Driver, archive and module of a node run in one thread, and map the same log buffers. With one mapping for all, each
-// page is faulted in and counted as resident once. A path names one log as long as the node's own driver lives.
+// Driver, archive and module of a node run in one thread, and map the same log buffers. This mapper gives them one
+// shared mapping, so that each page is faulted in and counted as resident only once. The path is a safe key, because it
+// names the same log buffer as long as the node's own driver runs.
 
 export function sharedLogMapper(mapper: FileMapper): FileMapper {
   const logs = new Map<string, { readonly file: MappedFile; readonly users: Set<MappedFile> }>();

@@ -275,7 +275,10 @@ async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAd
     : found('ok', `member ${memberId} answers with the key ${peer}, and trusts this node`);
 }
 
-/** A driver can't tell a stranger why it is refused. It writes that to its own error log. */
+/**
+ * Collects recent security problems from the driver's error log. A driver can't tell an unknown peer why it is refused,
+ * so it writes the reason only to that log.
+ */
 function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform): Finding[] {
   const findings: Finding[] = [];
   try {
@@ -337,7 +340,7 @@ function streamLength(channel: string, driver: DriverConfig): number {
   return TERMS_PER_STREAM * (given ?? byDefault) + driver.filePageSize;
 }
 
-/** One result of `config doctor`. With an error the node can't work. With a warning it may. */
+/** One result of `config doctor`. With an error, the node can't work. With a warning, it may still work. */
 export interface Finding {
   readonly level: 'ok' | 'warning' | 'error';
   readonly check: 'settings' | 'names' | 'loopback' | 'ports' | 'security' | 'shared memory';

@@ -92,7 +92,10 @@ export class DevCluster {
   }
 }
 
-/** Log buffers on a disk are slow: their pages are written back, and hold up the syncs of the log. */
+/**
+ * Chooses the directory of a node's media driver, in shared memory if there is room. Log buffers on a disk are slow,
+ * because writing their pages back delays the syncs of the log.
+ */
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
   const base = defaultAeronDirectory(host);
@@ -106,7 +109,10 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-/** The settings by which the nodes differ, or find each other. One value of the user can't serve all nodes. */
+/**
+ * The settings that differ between the nodes, or by which the nodes find each other. The user can't override them,
+ * because a single value can't serve all nodes.
+ */
 function placesOf(id: number, clusterMembers: string, options: DevClusterOptions): Record<string, string> {
   return {
     'aeron.dir': driverDirectory(id, options),
@@ -131,7 +137,7 @@ function startNode(id: number, clusterMembers: string, options: DevClusterOption
     // Ctrl-C must not reach the nodes: this process ends them, and a second signal would prevent a clean shutdown.
     detached: true,
     windowsHide: true,
-    // Servers that npx has started also end when their parent was killed.
+    // This makes the node behave as if npx had started it, so that it also ends when this parent process is killed.
     env: { ...environment, npm_command: 'exec' },
   });
   for (const output of [node.stdout, node.stderr] as const) {

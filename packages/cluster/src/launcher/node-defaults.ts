@@ -11,10 +11,12 @@ export interface NodeSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** Two for the log, and one each for the snapshots of module and service. */
+/** The archive segments in the disk reserve: two for the log, and one each for the snapshots of module and service. */
 const RESERVED_SEGMENTS = 4;
 
-/** They keep the disk bounded. A node has them if it knows that all its services take snapshots. */
+/**
+ * The defaults that keep disk usage bounded. A node uses them only if it knows that all its services take snapshots.
+ */
 export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.snapshot.log.bytes': '128m',
   'aeron.cluster.snapshot.interval': '3600s',
@@ -32,7 +34,10 @@ export function withNodeDefaults(sources: NodeSources): NodeSources {
   return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
 }
 
-/** The leader stops appending while the archive still accepts recordings, which elections and snapshots need. */
+/**
+ * Sets the default disk reserve above the archive's own threshold for low space. So the leader stops appending while
+ * the archive still accepts recordings, which elections and snapshots need.
+ */
 function withStorageReserve(sources: NodeSources): NodeSources {
   const { archiveDirectoryName, lowStorageSpaceThreshold, segmentFileLength } = resolveSettings(
     archiveSettings,
@@ -45,7 +50,8 @@ function withStorageReserve(sources: NodeSources): NodeSources {
 }
 
 /**
- * Each part checks its own directory, but by then the parts before it have written to theirs.
+ * Checks, before any part starts, that no directory of the node has files of a newer format. Each part also checks its
+ * own directory, but by then the earlier parts have already written to theirs.
  *
  * @throws AeronError FORMAT_TOO_NEW.
  */

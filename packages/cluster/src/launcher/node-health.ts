@@ -24,15 +24,18 @@ import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metri
 import type { NodeSources } from './node-defaults.ts';
 import type { Part } from './start-parts.ts';
 
-/** A suspended member still counts for the quorum, so a rolling restart may go on. */
+/**
+ * The module states in which a member is ready. A suspended member is ready because it still counts for the quorum, so
+ * a rolling restart may go on.
+ */
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 
 /**
- * A member is healthy also without a quorum: a restart would not bring the other members back. It is ready if it leads,
- * or has caught up with a leader, and reports no problem.
+ * The health of a node. A member is healthy even without a quorum, because restarting it would not bring the other
+ * members back. It is ready if it reports no problem, and either leads or has caught up with a leader.
  */
 export interface NodeHealth extends Health {
-  /** Names the members whose disks are low. That leaves a member ready. */
+  /** Names the members that are low on disk space. This warning does not affect readiness. */
   readonly warning?: string;
   readonly role?: string | undefined;
   readonly moduleState?: string | undefined;
@@ -113,8 +116,8 @@ function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPositio
 }
 
 /**
- * The names of the callers are left out, because anybody may read the metrics. Of several services, the newest is
- * shown.
+ * The counters of a member that are shown as metrics. The names of callers are left out, because anybody may read the
+ * metrics. If several services have the same counter, the newest counter is shown.
  */
 export const MEMBER_METRICS = [
   { name: 'elections_total', counter: 'ELECTION_COUNT', type: 'counter', divisor: 1 },
@@ -142,7 +145,8 @@ function counterLines(counters: CountersReader, clusterId: number): string[] {
 }
 
 function serviceLines(counters: CountersReader): string[] {
-  // The counters of a service that was killed stay for some seconds beside those of the next one.
+  // For each label, only the newest counter is shown. The counters of a killed service stay for some seconds beside
+  // those of its successor.
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
   const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({
     label: counters.getCounterLabel(id),

@@ -8,9 +8,10 @@ import { containerSettings } from '../service/container-settings.ts';
 import { type NodeSources, PROTECTION_DEFAULTS, SNAPSHOT_DEFAULTS } from './node-defaults.ts';
 
 /**
- * The tables of all parts of a node, with the defaults that a launcher gives them.
+ * The settings tables of all parts of a node, with the defaults that a launcher gives them.
  *
- * @param replaced properties for which the program has options of its own. They are not basic there.
+ * @param replaced the properties for which the program has its own options. Its help does not list them among the basic
+ * settings.
  */
 export function nodeSettings(
   ownDefaults: NodeSources['properties'] = {},

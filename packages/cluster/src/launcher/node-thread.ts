@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Driver, archive and consensus module in a worker thread. Whatever the application does, heartbeats and votes go on.
+ * Runs driver, archive and consensus module in a worker thread, so that heartbeats and votes continue whatever the
+ * application does.
  */
 import { writeSync } from 'node:fs';
 import type { ErrorHandler } from '@aeron/core';
@@ -24,7 +25,8 @@ export async function startNodeThread(
   beforeModuleStart: () => Promise<void>,
 ): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
-  // The driver can fall back to the event loop. A member can't: application code would delay its heartbeats and votes.
+  // A driver whose thread script is missing can fall back to the event loop. A member can't, because application code
+  // would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
       `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
@@ -69,7 +71,10 @@ export async function runNodeThread({
   };
 }
 
-/** The console of a worker prints through the main thread. That is where the service runs, and it may hang. */
+/**
+ * Writes directly to stderr. The console of a worker prints through the main thread, where the service runs and may
+ * hang.
+ */
 function printNow(text: string): void {
   try {
     writeSync(2, `${text}\n`);

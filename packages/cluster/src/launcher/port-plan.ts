@@ -26,13 +26,15 @@ export function isAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }
 
-/** The setting `replyEndpoints` for a client of these peers. Undefined if none has one. */
+/** Builds the setting `replyEndpoints` for a client of these peers. It is undefined if no peer has a reply endpoint. */
 export function replyEndpointsOf(peers: readonly string[]): string | undefined {
   return peers.flatMap((peer, id) => (isAddress(peer) ? [`${id}=${peer}`] : [])).join() || undefined;
 }
 
 /**
- * @param peers `host:port` of each member, by its id. It uses that port and the five above it.
+ * Builds the members of a cluster from their addresses.
+ *
+ * @param peers `host:port` of each member, indexed by member id. A member uses that port and the five above it.
  * @throws ConfigurationError.
  */
 export function membersOf(peers: readonly string[]): ClusterMember[] {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service in a worker thread. Whatever it does there, the member goes on sending heartbeats and votes. */
+/**
+ * Runs a service in a worker thread, so that the member keeps sending heartbeats and votes whatever the service does.
+ */
 import type { ErrorHandler } from '@aeron/core';
 import {
   describeSettings,
@@ -34,7 +36,7 @@ export function startServiceThread(
 ): Promise<RunningServer & { readonly info: unknown }> {
   const onFailure = (failure: Error, hasClosed: boolean): void => {
     if (!hasClosed) {
-      onError(failure); // a service that has closed has reported it
+      onError(failure); // a service that has closed has already reported its failure
     }
   };
   return startServerThread(platform, { name: 'clustered-service', module, data }, { onError, onFailure });
@@ -49,7 +51,8 @@ export async function runService({ data, onError }: ServerThread<ServiceThreadDa
     plan.notice(describeSettings(containerSettings, plan.config));
   }
   const container = await assembleContainer({ ...plan, platform });
-  // A message can make the service start a promise or a timer that fails. That would end each member, at each replay.
+  // A message can make the service start a promise or a timer that fails later. Such errors are only reported.
+  // Unhandled, they would end every member, and would do so again at each replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('a callback of the event loop', error));
   return { server: await runServer(container, platform, 'owner'), info: plan.service.onTakeSnapshot !== undefined };

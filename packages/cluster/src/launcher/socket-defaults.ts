@@ -4,18 +4,20 @@ import type { Platform } from '@aeron/core/internal';
 import { settableLimits } from '@aeron/driver/internal';
 import type { NodeSources } from './node-defaults.ts';
 
-/** With a longer window, a member syncs, reports and wakes up no less often. */
+/** The longest receiver window. A longer one would not reduce how often a member syncs, reports and wakes up. */
 const MAX_WINDOW_LENGTH = 1024 ** 2;
-/** Several peers can send a whole window at once. */
+/** The receive buffer holds several windows, because several peers can each send a whole window at once. */
 const MAX_RECEIVE_BUFFER_LENGTH = 4 * MAX_WINDOW_LENGTH;
 const DRIVER_WINDOW_LENGTH = 128 * 1024;
-/** A setting or a channel parameter by which the user has taken the sockets in hand. */
+/** Matches the settings and channel parameters with which a user sets the receive buffer or the window. */
 const OWN_SOCKETS = /so[-_]rcvbuf|rcv[._]initial[._]window/i;
 
 /**
- * The receive buffers and windows of a driver that serves only a cluster: as long as the system allows. See ADR 266.
+ * The default receive buffer and window of a driver that serves only a cluster. They are as large as the system allows,
+ * up to the limits above. See ADR 266.
  *
- * @param given the user's settings and channels. If they have either length, both keep the driver's defaults.
+ * @param given the user's settings and channels. If they set either the buffer or the window, this function changes
+ * neither.
  */
 export async function socketDefaults(
   { datagrams, host }: Pick<Platform, 'datagrams' | 'host'>,

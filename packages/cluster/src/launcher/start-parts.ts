@@ -10,8 +10,8 @@ export interface Part {
 }
 
 /**
- * Starts the parts one after the other. If one can't start, or one that runs already ends meanwhile, the others are
- * closed.
+ * Starts the parts one after the other. If a part can't start, or an already running part ends meanwhile, all other
+ * parts are closed.
  *
  * @throws what the part throws.
  */
@@ -41,7 +41,10 @@ export async function closeInReverse(parts: readonly Part[]): Promise<void> {
   }
 }
 
-/** Rejects when one of the parts ends. Otherwise the next part might wait for it for ever. */
+/**
+ * Rejects when one of the running parts ends. Otherwise the part that is starting might wait for the ended part for
+ * ever.
+ */
 function firstEnd(parts: readonly Part[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
@@ -74,7 +77,8 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
       if (isClosing || failures.length === 0) {
         return;
       }
-      // The module may notice the end of a service before the request of that service arrives.
+      // All failures are searched for a restart request, because the module may notice the end of a service before that
+      // service's request arrives.
       if (!failures.some(isRestartRequest)) {
         throw failures[0];
       }
@@ -91,12 +95,19 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
   return { closed, close };
 }
 
-/** When the cluster shuts down, the services end first. The module still has work to do then. */
+/**
+ * Wraps a part so that only a failure counts as its end. When the cluster shuts down, the services end first, and that
+ * must not close the module, which still has work to do.
+ */
 export function endingOnlyByFailure(part: Part): Part {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** @returns the errors of the parts; none if the first one has ended cleanly. */
+/**
+ * Waits until a part ends or the node closes, and then closes all parts.
+ *
+ * @returns the errors of the parts; none if the first part to end has ended cleanly.
+ */
 async function runToEnd(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
   await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);

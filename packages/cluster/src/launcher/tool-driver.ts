@@ -16,7 +16,8 @@ export async function withToolDriver<Result>(
   act: (aeron: Aeron) => Promise<Result>,
 ): Promise<Result> {
   const { MediaDriver } = await import('@aeron/driver');
-  // On the machine of a member, the other variables have the ports and directories of that member.
+  // Only the security variables are taken from the environment. On a member's machine, the other variables name that
+  // member's ports and directories.
   const given = Object.keys(common.properties).map(environmentNameOf);
   const keys = Object.entries(common.platform.host.environment).filter(
     ([name]) => name.startsWith('AERON_SECURITY_') && !given.includes(name),

@@ -2,7 +2,10 @@
 /** The options of V8 that a member sets: for its memory (ADR 197), and for a short warm-up (ADR 267). */
 import v8 from 'node:v8';
 
-/** A small heap that may grow only a little is collected so often that it costs a tenth of the rate. */
+/**
+ * A small heap may grow by this much. With a lower limit, it would be collected so often that throughput drops by a
+ * tenth.
+ */
 const SMALL_GROWTH_PERCENT = 200;
 const LARGE_GROWTH_PERCENT = 30;
 const LARGE_RESIDENT_LENGTH = 256 * 1024 ** 2;
@@ -21,8 +24,8 @@ const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
 let isLimited = false;
 
 /**
- * Tells V8 how far a heap may grow between two full collections; its own choice is up to 300 percent. That applies to
- * all threads of the process, so the size of the process decides.
+ * Tells V8 how far a heap may grow between two full collections. By default, V8 allows up to 300 percent. The option
+ * applies to all threads, so the limit depends on the size of the whole process.
  */
 export function limitHeapGrowth(): void {
   if (isLimited || !isFree('--heap-growing-percent')) {
@@ -38,7 +41,10 @@ export function limitHeapGrowth(): void {
   }, CHECK_INTERVAL_MS).unref();
 }
 
-/** Only for a program that owns its process, because it changes how all code of the process is compiled. */
+/**
+ * Makes V8 optimise functions early. Call it only in a program that owns its process, because it changes how all code
+ * of the process is compiled.
+ */
 export function optimiseEarly(): void {
   const options = EARLY_OPTIMISATION[Number.parseInt(process.versions.node, 10)] ?? [];
   for (const option of options.filter(isFree)) {

@@ -93,9 +93,10 @@ export class ActiveMember {
   #nextSampleNs = 0;
 
   /**
-   * Builds the parts, each from those before it. The jobs and the rules call back into this class, but only later.
+   * Builds the parts in order, each from the parts before it. The jobs and the consensus rules get callbacks into this
+   * class, but do not call them during construction.
    *
-   * @param slowJob polls `housekeeping`. The member adds its jobs to the same schedule.
+   * @param slowJob the job that polls `housekeeping`. The member adds its own jobs to the same schedule.
    */
   constructor(dependencies: MemberDependencies, started: StartedMember, slowJob: Job, tools: ToolRequestHandlers) {
     const { shared, state, serviceLink, authenticator, authorisationService } = dependencies;
@@ -218,7 +219,8 @@ export class ActiveMember {
       trySnapshot,
       releaseAnswers: (serviceId, logPosition) => {
         if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseAnswers', { serviceId, logPosition })) {
-          serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // the stream may be full of queries
+          // The message is queued for later, because the stream may be full of queries.
+          serviceLink.post('ReleaseAnswers', { serviceId, logPosition });
         }
       },
       transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
@@ -322,7 +324,8 @@ export class ActiveMember {
     workCount += this.#queries.poll(nowNs, this.#clients.admission);
     this.#clients.admission.checkDelay(nowNs);
     const sentCount = this.#links.sendDue(nowNs);
-    // A follower's new position may let it read entries that were committed meanwhile.
+    // The job runs again if it has done work, or if a follower's new position lets it read entries that were committed
+    // meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }
@@ -423,7 +426,10 @@ export class ActiveMember {
   }
 }
 
-/** The members that may not know this member's address. A follower that has a leader need not be found by others. */
+/**
+ * The members that may not know this member's address. The list is empty on a follower that has a leader, because other
+ * members need not find such a follower.
+ */
 function lostIds(
   { membership }: ModuleDependencies,
   { followerIdsInStep, role, leaderMemberId }: ConsensusView,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a consensus module for the calling thread. Each step needs the ones before it, and a step that fails undoes
- * them:
+ * Assembles a consensus module for the calling thread. Each step needs the steps before it. If a step fails, the
+ * earlier steps are undone:
  *
  *     mark file ─▶ record ─▶ Aeron client ─▶ streams to services and members ─▶ a new member's id ─▶ counters ─▶ agent
  */
@@ -51,7 +51,7 @@ import { MemberProgresses } from './log/service-requests.ts';
 import { joinCluster } from './peers/join-cluster.ts';
 import { MemberInbox } from './peers/member-inbox.ts';
 
-/** Offset of the module's response stream among those of a cluster. */
+/** The offset of the module's response stream id within the range of stream ids that belongs to one cluster. */
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 
@@ -62,7 +62,7 @@ interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
-  /** Undefined if the member must ask a cluster for it. */
+  /** The member's id and configuration. It is undefined if the member must first ask a running cluster for them. */
   readonly storedMembership: StoredMembership | undefined;
 }
 
@@ -89,7 +89,8 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
         files.deleteTree(`${clusterDirectoryName}/${name}`);
       }
     }
-    // Its old state could repair a member that has lost its disk, and the two would be a second cluster.
+    // A removed member must not start. Its old state could repair a member that has lost its disk, and the two would
+    // form a second cluster.
     if (isRemoved(files, clusterDirectoryName)) {
       throw refusalError(refuse('REMOVED', ''), clusterDirectoryName);
     }
@@ -150,8 +151,8 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     resources.storedMembership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.storedMembership === undefined) {
     const { incarnationId, repairCause, latestTermId, memberId } = memberFiles.record;
-    // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised
-    // nothing.
+    // The member id in the record is ignored in two cases. A lost record proves nothing, and the repair replaces all of
+    // it. An unused record has promised nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (incarnationId !== undefined || latestTermId >= 0);
     const refusal = ownerRefusal(isOwned ? memberId : undefined, storedMembership.memberId);
     if (refusal !== undefined) {

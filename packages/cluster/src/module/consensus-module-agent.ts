@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The agent of a member: first the task that starts it, then the member itself. It only schedules.
+ * The agent of a member. It first runs the task that starts the member, and then runs the member itself. It only
+ * schedules their work.
  *
  * @source aeron-cluster/ConsensusModuleAgent
  */

@@ -34,8 +34,8 @@ export class ConsensusModule implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ConsensusModuleConfig;
   /**
-   * Settles when the module has ended: resolves after `close` and a shutdown of the cluster, rejects after a failure.
-   * Needs no handler.
+   * Settles when the module has ended. It resolves after `close` or a shutdown of the cluster, and rejects after a
+   * failure. The application need not attach a rejection handler.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
@@ -53,8 +53,8 @@ export class ConsensusModule implements AsyncDisposable {
    * started. A member that joins a cluster first waits for its id.
    *
    * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
-   * another member uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel;
-   * CLUSTER when the cluster refuses a new member; or what the file system reports.
+   * another member uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver refuses a
+   * channel; CLUSTER when the cluster refuses a new member; or what the file system reports.
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
     const plan = await planConsensusModule(options);

@@ -32,7 +32,7 @@ import { AwakeClock } from './peers/time-keeper.ts';
 import type { ClientSide } from './sessions/client-side.ts';
 
 const REFUSAL_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
-/** A longer time between two duty cycles is a stall. */
+/** If more time than this passes between two duty cycles, the member counts as stalled. */
 const LONGEST_CYCLE_NS = 250_000_000;
 
 /** Passes inputs to the rules one at a time, with a clock that leaves out the stalls of this member. */
@@ -52,11 +52,12 @@ export class RuleRunner {
   }
 
   /**
-   * Passes an input to the rules, and carries out their effects. Meanwhile further inputs are queued.
+   * Passes an input to the consensus rules, and carries out their effects. Inputs that are submitted meanwhile are
+   * queued.
    *
    * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
-   * @throws AgentTerminationError for any error, because the rules, the promises to others and the disk may then
-   * disagree.
+   * @throws AgentTerminationError for any error. After an error, the state of the consensus rules may disagree with the
+   * disk, or with what this member has promised to other members.
    */
   readonly submit = (input: Input): number => {
     this.#inputs.push(input);
@@ -204,7 +205,7 @@ export class EffectActions {
         this.#onTruncationRefused(effect);
         break;
       case 'quorumFellBehind': {
-        // Programs written for Java Aeron wait for these words.
+        // Keep this wording: programs written for Java Aeron look for it in the error.
         const details = `leaderCommitPosition=${effect.commitPosition} quorumPosition=${effect.quorumPosition}`;
         const text = `quorum position went backwards: ${details}; commits wait until a follower has caught up`;
         this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
@@ -229,7 +230,7 @@ export class EffectActions {
     }
   }
 
-  /** Fills in the fields that the rules do not know. */
+  /** Fills in the fields of an outgoing message that the consensus rules do not know. */
   #complete(message: MemberMessage): MemberMessage {
     if (message.type !== 'NewLeadershipTerm') {
       return message;
@@ -253,8 +254,11 @@ export class EffectActions {
   }
 
   /**
-   * Without syncs, a majority can lose committed entries. Such a member forgets that they were committed, and follows
-   * after a restart. The log has the same entries as the snapshots that go, and stays until then.
+   * Reports that this member has refused to truncate entries that it knows to be committed.
+   *
+   * Without syncs, a majority can really lose committed entries. So a member that does not sync forgets its commit
+   * position and removes the later snapshots, which lets it follow the leader after a restart. Until that restart, its
+   * log still has the entries that those snapshots covered.
    */
   #onTruncationRefused({ commonPosition, reason }: TruncationRefused): void {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
@@ -281,12 +285,17 @@ export class EffectActions {
       }
     } catch (error) {
       onError(toError(error));
-      this.#tasks.delete('addLiveLog'); // the log is closed next, and a running task can't be cancelled
+      // The input below closes the log, which cancels this task. A running task can't be cancelled, so it is removed
+      // first.
+      this.#tasks.delete('addLiveLog');
       submit({ type: 'logFailed', reason: toError(error).message, isEndOfStream: false });
     }
   }
 
-  /** The log waits only for the copy, unless the cluster shuts down. */
+  /**
+   * Takes a set of snapshots. The log pauses only while the state is copied in memory, and the set is stored in the
+   * background. If the cluster shuts down, the log stays paused until the set is stored.
+   */
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
     const { onError, submit } = this.#dependencies;
     const { divergence, state, toggle } = this.#targets;
@@ -317,7 +326,10 @@ export class EffectActions {
     }
   }
 
-  /** A follower may learn only after its copy that the snapshot was the last one. The rules limit this wait. */
+  /**
+   * Tells the services to terminate, once no snapshot is being stored. A follower may still be storing one, because it
+   * can learn of the shutdown after it has copied its state. The consensus rules limit this wait.
+   */
   *#terminateServices(logPosition: number): Task<void> {
     yield* until('AWAIT_SNAPSHOT', () => !this.isStoringSnapshot || undefined);
     this.#dependencies.serviceLink.post('ServiceTerminationPosition', { logPosition, ackRequired: true });

@@ -29,7 +29,7 @@ interface HousekeepingDependencies extends EffectTargets {
 }
 
 export class Housekeeping {
-  /** Whether a client has sent something since the last report to the rules. */
+  /** Whether a client has sent something since the last status report to the consensus rules. */
   hasHeardClient = false;
   readonly #dependencies: LogDependencies;
   readonly #parts: HousekeepingDependencies;
@@ -76,7 +76,7 @@ export class Housekeeping {
       started.hangWatch?.check(nowNs);
     }
     const { publication } = this.#dependencies.streams;
-    // A single voter has nobody to transfer leadership to.
+    // The check ends a leader whose service is stuck. A single voter skips it, because no other member could take over.
     if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
       started.serviceProgress?.check(nowNs, publication, view.commitPosition);
     }
@@ -92,7 +92,8 @@ export class Housekeeping {
       nodeControl.poll();
     }
     const action = toggle.requested;
-    // A new leader may still be storing a snapshot of the previous term. Another one now would make the log wait.
+    // A new leader may still be storing a snapshot of the previous term. A second snapshot would pause the log, so the
+    // request is postponed.
     if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
       this.#dependencies.submit({ type: 'control', action });
     }

@@ -1,23 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the parts of an active member run. Each source of inputs is a job. After any of them has worked, the
- * member advances in the same pass. A member that is in the middle of something, such as an election, polls all of
- * them.
+ * Decides when the parts of an active member run. Each source of inputs is a job. When one of these jobs has done work,
+ * the member advances in the same pass. A member that is in the middle of something, such as an election, polls all
+ * jobs instead of waiting for them to be woken.
  */
 import type { CycleTime, Job } from '@aeron/core/internal';
 
-/** The interval at which the rules get a tick. */
+/** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
-/** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
+/**
+ * How long the member keeps polling after an event of the driver. Such an event is one step of a handshake, and each
+ * following step would be slow if the thread slept for long in between.
+ */
 const ALERT_NS = 100_000_000;
-/** The stages of the schedule. Before them come the client's conductor, and the signals of images. */
+/** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
 const INPUT_STAGE = 1;
 const ADVANCE_STAGE = 2;
 
 export class MemberSchedule {
-  /** Does what follows from the inputs. */
+  /** The job that advances the member after the input jobs have run. */
   readonly advanceJob: Job;
-  /** Whether all work of the member wakes a job, apart from heartbeats and timeouts. */
+  /** Whether the member can stop polling, because all its work except heartbeats and timeouts wakes a job. */
   isSteady = false;
   readonly #now: CycleTime;
   readonly #slowJob: Job;
@@ -26,7 +29,10 @@ export class MemberSchedule {
   #nextTickNs = 0;
   #alertUntilNs = 0;
 
-  /** @param slowJob does the work that is needed only every few milliseconds. The other jobs join its schedule. */
+  /**
+   * @param slowJob the job for the work that is needed only every few milliseconds. The other jobs are added to the
+   * same schedule.
+   */
   constructor(slowJob: Job, advance: () => number) {
     const { schedule } = slowJob;
     this.#now = schedule.now;
@@ -48,7 +54,7 @@ export class MemberSchedule {
     return job;
   }
 
-  /** Calls `onTick` each millisecond. @param slackNs by how much a tick of a steady member may be late. */
+  /** Calls `onTick` each millisecond. @param slackNs how late a tick may be while `isSteady` is true. */
   startTicks(onTick: () => number, slackNs: number): void {
     const doWork = ({ ns: nowNs }: CycleTime): number => {
       const isDue = nowNs >= this.#nextTickNs;
@@ -56,14 +62,14 @@ export class MemberSchedule {
         this.#nextTickNs = nowNs + RULES_TICK_NS;
       }
       job.wakeAt(this.#nextTickNs, this.isSteady ? slackNs : 0);
-      this.advanceJob.wake(); // a step without effects may have changed the state
+      this.advanceJob.wake(); // a tick can change the state of the consensus rules even if it has no effects
       return isDue ? onTick() : 0;
     };
     const job = this.#slowJob.schedule.add({ doWork }, { stage: INPUT_STAGE, repeats: false });
     this.#tickJob = job;
   }
 
-  /** Looks at all inputs in this pass or the next. @param isAlert whether the member goes on polling for a while. */
+  /** Runs all input jobs in this pass or the next. @param isAlert whether the member keeps polling for `ALERT_NS`. */
   wake(isAlert = false): void {
     for (const job of this.#inputJobs) {
       job.wake();
@@ -74,11 +80,16 @@ export class MemberSchedule {
     }
   }
 
-  /** Call it whenever the member has advanced. @param isSettled whether no part of the member needs to be polled. */
+  /**
+   * Decides whether the next pass polls all jobs. Call it whenever the member has advanced.
+   *
+   * @param isSettled true if no part of the member needs to be polled.
+   */
   planNextPass(isSettled: boolean): void {
     const wasSteady = this.isSteady;
     this.isSteady = isSettled && this.#now.ns >= this.#alertUntilNs;
-    // Once more afterwards, because the change may have opened an input that was visited earlier in this pass.
+    // A member that has just become steady polls once more. The change may have enabled an input whose job had already
+    // run in this pass.
     if (!this.isSteady || !wasSteady) {
       for (const job of this.#inputJobs) {
         job.poll();

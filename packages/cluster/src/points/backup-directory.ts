@@ -81,7 +81,7 @@ export class BackupDirectory {
     return this.load();
   }
 
-  /** No part is deleted until `close`. */
+  /** Takes a reader's lock, which keeps other commands from deleting parts until `close`. */
   lockToRead(): this {
     refuseNewerFiles(this.#files, `${this.path}/points`);
     try {
@@ -90,7 +90,8 @@ export class BackupDirectory {
         this.#lock = this.#files.open(`${this.path}/locks/reader-${slot}`, 'open-or-create');
       }
     } catch {
-      // The backup is read-only for us. If somebody prunes the point meanwhile, reading it fails with an error.
+      // This process can't write to the backup, so it reads without a lock. If another command prunes the point
+      // meanwhile, the read fails with an error.
     }
     return this.load();
   }
@@ -98,7 +99,8 @@ export class BackupDirectory {
   /** Reads the manifests. */
   load(): this {
     const found = new Map<number, RestorePoint | undefined>();
-    // A following backup may replace its point between the listing and the reading.
+    // The listing is repeated, because a backup in follow mode may replace its point between the listing and the
+    // reading.
     let ids = this.#listIds();
     for (; ids.some((id) => !found.has(id)); ids = this.#listIds()) {
       for (const id of ids.filter((each) => !found.has(each))) {
@@ -111,7 +113,7 @@ export class BackupDirectory {
     return this;
   }
 
-  /** Its parts must have been flushed. */
+  /** Stores the manifest of a new point. The point's parts must have been flushed. */
   add(point: RestorePoint): void {
     this.parts.writing(() => {
       this.parts.syncNames();
@@ -121,7 +123,10 @@ export class BackupDirectory {
     this.storeUnfinished(undefined);
   }
 
-  /** It is only a hint, and each of its parts is checked before it is used. */
+  /**
+   * Stores which files the unfinished point has so far. The list is only a hint: the next run checks each of its parts
+   * before using it.
+   */
   storeUnfinished(copied: CopiedFiles | undefined): void {
     this.unfinished = copied;
     this.parts.writing(() =>
@@ -143,8 +148,8 @@ export class BackupDirectory {
   /**
    * Deletes the parts that no point names.
    *
-   * @param isInUse for the parts of the next point.
-   * @returns their bytes, or the reason why they must stay.
+   * @param isInUse returns true for parts that the next point needs, which are kept too.
+   * @returns the number of bytes deleted, or the reason why the parts must stay.
    */
   *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
     const [damagedId] = this.damagedIds;
@@ -154,7 +159,7 @@ export class BackupDirectory {
     if (this.#hasReader()) {
       return 'another command is reading the backup. The next run deletes them';
     }
-    // A power cut must not bring back a manifest without its parts.
+    // The deletions of manifests are synced first, so that a power cut can't bring back a manifest without its parts.
     this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
     const needed = new Set<string>();
     for (const point of this.points) {
@@ -168,7 +173,7 @@ export class BackupDirectory {
     return yield* this.parts.keepOnly((name) => needed.has(name) || isInUse(name));
   }
 
-  /** The point with the log up to the snapshot of the next one, if the backup has that log. */
+  /** Returns the point with its log extended up to the snapshot of the next point, if the backup has that log. */
   extended(point: RestorePoint): RestorePoint {
     const next = this.points.find(({ bridge }) => bridge?.afterId === point.id);
     if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
@@ -219,7 +224,7 @@ export class BackupDirectory {
       try {
         return withOpenFile(this.#files, `${this.path}/locks/${name}`, 'read', (file) => file.tryLock() === 'busy');
       } catch {
-        return false; // another user has left it, which must not stop the pruning for good
+        return false; // A lock file that another user has left can't be opened. That must not block pruning for ever.
       }
     };
     return this.#files.list(`${this.path}/locks`).some((name) => name.startsWith('reader-') && isLocked(name));
@@ -246,8 +251,9 @@ export function fileReader(store: PartStore, files: readonly PointFile[]): ReadF
 }
 
 /**
- * The files of the services in a backup, newest point first. A point is left out if newer ones have all of its parts.
- * Another incarnation may have other bytes under the same name, so the caller must verify what it reads.
+ * Returns one source of service files for each point of a backup, newest point first. A point is left out if newer
+ * points have all of its parts. Another incarnation may have different bytes under the same file name, so the caller
+ * must verify what it reads.
  */
 export function backupFileSources(files: Files, backupDirectory: string): FileSource[] {
   if (isMirror(files, backupDirectory)) {

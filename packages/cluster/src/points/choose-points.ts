@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules by which a restore chooses its point, and a prune those that go. */
+/** The rules for choosing the point that a restore uses, and the points that a prune deletes. */
 import { AeronError } from '@aeron/core/internal';
 import type { BackupDirectory } from './backup-directory.ts';
 import { partsWithin, type RestorePoint, timeText } from './manifest.ts';
 
-/** Without a field, it is the newest point. */
+/** What to restore. If no field is set, the newest point is restored. */
 export interface RestoreTarget {
   readonly pointId?: number | undefined;
   readonly position?: number | undefined;
@@ -17,7 +17,10 @@ export interface KeepRules {
   readonly keepWithinMs: number | undefined;
 }
 
-/** A time needs its zone, because each machine of a restore must get the same position. */
+/**
+ * Parses a log position or a time. A time must name its zone, so that every machine of a restore gets the same
+ * position.
+ */
 export function parseTarget(text: string | undefined): RestoreTarget {
   if (text === undefined) {
     return {};
@@ -43,7 +46,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const points = backup.points.filter(({ id }) => id === (chosenId ?? id));
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
-  // A point that covers the target by itself comes first, and of those the oldest. So later runs change nothing.
+  // Points that cover the target without an extension are preferred, and among them the oldest. So later backup runs do
+  // not change the choice.
   const candidates = [...points, ...points.map((point) => backup.extended(point))];
   const covering = candidates.filter((point) => rangeOf(point)[0] <= wanted && wanted <= rangeOf(point)[1]);
   const textOf = position === undefined ? timeText : String;
@@ -95,7 +99,7 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
     : new AeronError('INVALID_ARGUMENT', `the backup has no such point: point=${id}. ${advice}`);
 }
 
-/** The newest point always stays. @returns the ids of the others that no rule keeps. */
+/** Returns the ids of the points that no rule keeps. The newest point is always kept. */
 export function expiredIds(
   { points, damagedIds }: Pick<BackupDirectory, 'points' | 'damagedIds'>,
   { keepLast, keepWithinMs }: KeepRules,

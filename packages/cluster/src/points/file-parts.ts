@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies the files of the services into parts, as far as the backup lacks them. */
+/** Copies the files of the services into parts of the backup. It copies only what the backup does not have yet. */
 import { AeronError, type Platform, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
 import { NO_PREFIX } from '../files/file-blocks.ts';
@@ -11,7 +11,10 @@ import type { Part, PointFile } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 import type { Progress } from './progress.ts';
 
-/** A run that is killed loses the work of about this time, and the file that it was copying. */
+/**
+ * The interval at which progress is saved. A run that is killed loses about this much work, plus the file that it was
+ * copying.
+ */
 const SAVE_INTERVAL_NS = 10e9;
 
 interface Dependencies {
@@ -88,7 +91,10 @@ function* copyFile(
   }
 }
 
-/** The checksums of the blocks decide the rest. They can't do that across a range that was given up. */
+/**
+ * Whether the known copy could be the beginning of the file. The checksums of the blocks make the final decision, but
+ * they can't do so across a range that was given up.
+ */
 function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
   const isStillGivenUp = known.givenUp.every((old) =>
     file.givenUp.some(({ from, to }) => from <= old.from && old.to <= to),
@@ -118,14 +124,19 @@ class FileWriter {
   #buffer = new Uint8Array(0);
   #length = 0;
   #folder = '';
-  /** In falling order. */
+  /** The positions at which parts must end, in descending order. */
   #cuts: number[] = [];
 
   constructor(store: PartStore) {
     this.#store = store;
   }
 
-  /** @param earlier parts of this file. The same cuts give the same parts, and so repair the older points. */
+  /**
+   * Begins a file.
+   *
+   * @param earlier the parts of an earlier copy of this file. Cutting at the same positions gives the same parts, which
+   * repairs the older points that name them.
+   */
   begin({ serviceId, length }: Omit<PointFile, 'parts'>, prefix: readonly Part[], earlier: readonly Part[]): void {
     this.parts = [...prefix];
     this.#length = 0;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a point from the mirror that a `ClusterBackup` has written, also that of Java Aeron. It only reads that. */
+/**
+ * Makes a restore point from the mirror that a `ClusterBackup` has written, ours or Java Aeron's. The mirror is only
+ * read.
+ */
 import { storedRecordings } from '@aeron/archive/internal';
 import { AeronError, type Platform, type Task } from '@aeron/core/internal';
 import { readNewestCopy } from '../files/member-record.ts';
@@ -21,12 +24,16 @@ interface Mirror {
   readonly platform: Platform;
   readonly directory: string;
   readonly archiveDirectory: string;
-  /** Gets the point. */
+  /** The backup that receives the new point. */
   readonly backup: BackupDirectory;
   readonly progress: Progress;
 }
 
-/** The point begins with the newest snapshots before the target. @throws AeronError if no member could start. */
+/**
+ * Imports a point that begins with the newest snapshots before the target.
+ *
+ * @throws AeronError if no member could start from the mirror's data.
+ */
 export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void> {
   const { archiveDirectory, backup, directory, platform } = mirror;
   const { files, clock } = platform;
@@ -68,7 +75,7 @@ export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void>
   }
 }
 
-/** After a crash, a recording ends where its data does. */
+/** Returns the stop position of a recording. After a crash it has none, and is read until its data ends. */
 function endOf({ stopPosition }: { readonly stopPosition: number }): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }

@@ -47,7 +47,7 @@ export interface StreamInfo {
   readonly originalChannel: string;
 }
 
-/** Its parts have whole messages, and may reach beyond both positions. */
+/** A recording in a restore point. Its parts hold whole messages, and may reach beyond its start and stop positions. */
 export interface PointRecording {
   readonly stream: StreamInfo;
   readonly startPosition: number;
@@ -70,7 +70,7 @@ export interface PointFile extends ListedFile {
   readonly parts: readonly Part[];
 }
 
-/** The files that a run has copied. An interrupted run leaves this much for the next one. */
+/** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface CopiedFiles {
   /** Tells clusters apart, and the incarnations of one cluster. */
   readonly incarnation: string;
@@ -81,16 +81,22 @@ export interface RestorePoint extends CopiedFiles {
   readonly id: number;
   /** The cluster's time at the start of the log, in ms since 1970. */
   readonly startTimeMs: number;
-  /** The point has all that was answered before this time. */
+  /** The point contains every command that was answered before this time. */
   readonly timeMs: number;
-  /** A mirror that Java Aeron has made does not know the members. */
+  /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
   readonly configuration: MemberConfiguration | undefined;
-  /** That of the consensus module comes first. There are none if the log begins at 0. */
+  /** The snapshots, with the consensus module's first. There are none if the log begins at 0. */
   readonly snapshots: readonly PointSnapshot[];
   readonly log: PointRecording;
-  /** The log between an earlier point and this one. It extends the earlier point, and this one does not need it. */
+  /**
+   * The log between an earlier point and this point. It only extends the earlier point; a restore of this point does
+   * not need it.
+   */
   readonly bridge?: { readonly afterId: number; readonly parts: readonly Part[] } | undefined;
-  /** A following backup replaces its point as the log grows. The ids of the replaced points stay valid. */
+  /**
+   * The points that this point has replaced, whose ids stay valid. A backup in follow mode replaces its point as the
+   * log grows.
+   */
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 
@@ -174,7 +180,7 @@ export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, p
   }
 }
 
-/** No name may lead out of a directory, and no part may be left out. */
+/** Checks that no name in a manifest leads out of its directory, and that the parts leave no gaps. */
 function isPlausible({ files, snapshots = [], log, bridge }: CopiedFiles & Partial<RestorePoint>): boolean {
   const isRow = (parts: readonly Part[]): boolean =>
     parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));

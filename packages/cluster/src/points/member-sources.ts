@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Where a backup reads the files of the services: on this machine if the member is here, and else from all members. */
+/**
+ * The sources from which a backup reads the files of the services: the local disk if the member runs on this machine,
+ * and otherwise the archives of all members.
+ */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import type { Files } from '@aeron/core/internal';
@@ -11,14 +14,17 @@ import { type FileLists, storedName } from '../files/service-file-list.ts';
 import { SourcePool } from '../recordings/fetch-file.ts';
 import { ArchiveFileSource, directorySource } from '../recordings/file-sources.ts';
 
-/** A member holds back its retention while its files were read within the last 5 s. */
+/**
+ * The interval of the reads that keep the member's files from being purged. A member postpones its retention while its
+ * files were read within the last 5 s.
+ */
 const HOLD_INTERVAL_NS = 1e9;
-/** One datagram then carries a whole chunk of a file. */
+/** The MTU for a member on this machine. With it, one datagram carries a whole chunk of a file. */
 const LOOPBACK_MTU = '8k';
 
-/** Both reads that are on their way then fit the stream, and the archive need not queue their answers. */
+/** With this term length, the answers to both outstanding reads fit the stream, so the archive need not queue them. */
 const RESPONSE_TERM_LENGTH = '4m';
-/** As on the default channel for the log. */
+/** The same receiver window as on the default channel for the log. */
 const WINDOW_LENGTH = '512k';
 
 export class MemberSources {
@@ -41,7 +47,7 @@ export class MemberSources {
       if (isLocalEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
         response.put('mtu', LOOPBACK_MTU);
       }
-      // A fixed port shares its socket with the session that is open already.
+      // The window is set only for a new socket. A fixed port shares its socket with the session that is already open.
       if (response.get('endpoint')?.endsWith(':0') && !response.containsKey('rcv-wnd')) {
         response.put('rcv-wnd', WINDOW_LENGTH);
         response.put('so-rcvbuf', WINDOW_LENGTH);
@@ -66,7 +72,8 @@ export class MemberSources {
     this.#archive = archive;
     const serviceId = lists.findIndex(({ length }) => length > 0);
     const file = lists[serviceId]?.at(-1);
-    // The member sees neither local reads nor the check of the old parts, so we read a byte from it now and then.
+    // The member notices neither local reads nor the check of the old parts. So the backup reads one byte from it now
+    // and then, to postpone its retention.
     this.#hold = () =>
       file &&
       archive.request('ReadFileRequest', {
@@ -92,6 +99,6 @@ function diskIdOf(files: Files, directory: string): number | undefined {
   try {
     return readNewestCopy(files, directory)?.diskId;
   } catch {
-    return undefined; // it belongs to another user
+    return undefined; // the directory belongs to another user
   }
 }

@@ -22,9 +22,9 @@ import { DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
 import { PART_NAME, type Part, RECORDINGS_FOLDER } from './manifest.ts';
 
-/** A part is held in memory while it is written or read. */
+/** The usual limit for the length of a part. A whole part is held in memory while it is written or read. */
 export const PART_LENGTH = 4 * 1024 * 1024;
-/** The disk works on this many parts while the next one is copied. */
+/** The most parts that may be waiting for their sync while the next part is copied. */
 const MAX_PENDING_COUNT = 16;
 
 /** The disk of the backup has failed. Another attempt or another source would not help. */
@@ -42,12 +42,15 @@ export class DamagedPartError extends AeronError {}
 export class PartStore {
   /** The bytes of the parts that were not there before. */
   addedBytes = 0;
-  /** Whether a part counts as intact if it has its length, and no mark. */
+  /**
+   * If true, a part of a service file counts as intact without being read, if its length is right and it is not marked
+   * as damaged.
+   */
   isQuick = false;
   onDamage: (problem: string) => void = () => undefined;
   readonly #files: Files;
   readonly #directory: string;
-  /** What this process has found out about the bytes of parts. */
+  /** Whether each part that this process has read or written is intact, by name. */
   readonly #verdicts = new Map<string, boolean>();
   readonly #pending = new Map<string, FileSync>();
   readonly #folders = new Set<string>();
@@ -58,7 +61,7 @@ export class PartStore {
     this.#directory = directory;
   }
 
-  /** The part is durable, and can be read, after `flush`. @throws BackupDiskError. */
+  /** Adds a part. It is durable and readable only after `flush`. @throws BackupDiskError. */
   add(folder: string, bytes: Uint8Array, position: number, endPosition = position + bytes.length): Part {
     const part = { name: `${folder}/${fileNameOf(bytes)}`, length: bytes.length, position, endPosition };
     const path = this.#pathOf(part.name);
@@ -79,7 +82,12 @@ export class PartStore {
     return part;
   }
 
-  /** Gives the synced parts their names. @returns whether the disk has kept up. @throws BackupDiskError. */
+  /**
+   * Renames the synced parts to their final names.
+   *
+   * @returns whether the disk has kept up.
+   * @throws BackupDiskError.
+   */
   poll(): boolean {
     for (const [name, { state, error }] of this.#pending) {
       if (error !== undefined) {
@@ -105,7 +113,9 @@ export class PartStore {
     }
   }
 
-  /** Also covers the parts that a killed run has left. */
+  /**
+   * Syncs all folders of parts, so that their file names are durable. That includes parts that a killed run has left.
+   */
   syncNames(): void {
     for (const folder of [...this.#foldersOnDisk(), 'service-files']) {
       if (this.#files.kind(this.#pathOf(folder)) === 'directory') {
@@ -133,7 +143,10 @@ export class PartStore {
     throw new DamagedPartError('FILE_ACCESS', `a part of the backup is damaged: path=${path}: ${problem}`);
   }
 
-  /** What is left of a part, with zeros for the rest. For a reader that has finer checksums of its own. */
+  /**
+   * Reads what is left of a part without verifying it, with zeros for the rest. It is meant for a reader that has finer
+   * checksums of its own.
+   */
   readUnverified({ name }: Part, position: number, target: Uint8Array): void {
     const path = this.#pathOf(name);
     if (this.#files.kind(path) === 'file') {
@@ -147,13 +160,13 @@ export class PartStore {
     return this.read(part, this.#scratch);
   }
 
-  /** What shows without reading the part. */
+  /** Whether the part exists, has the right length and is not marked as damaged. It does not read the part. */
   looksIntact({ name, length }: Part): boolean {
     const [files, path] = [this.#files, this.#pathOf(name)];
     return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.damaged`) === 'none';
   }
 
-  /** It reads a part only once, unless its length changes or it gets a mark. */
+  /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as damaged. */
   isIntact(part: Part): boolean {
     const { name } = part;
     const verdict = this.#verdicts.get(name);
@@ -173,7 +186,7 @@ export class PartStore {
     return this.#verdicts.get(name) === true;
   }
 
-  /** @param onChecked gets the length of each part. @returns the damaged ones. */
+  /** @param onChecked called with the length of each checked part. @returns the damaged parts. */
   *findDamaged(parts: readonly Part[], onChecked?: (length: number) => void): Task<Part[]> {
     const damaged: Part[] = [];
     for (const part of parts) {
@@ -186,7 +199,7 @@ export class PartStore {
     return damaged;
   }
 
-  /** Tells the runs that would not read the part again. */
+  /** Sets or clears the mark of a damaged part. The mark informs later runs that would not read the part themselves. */
   mark({ name }: Part, isDamaged: boolean): void {
     const path = `${this.#pathOf(name)}.damaged`;
     try {
@@ -196,11 +209,11 @@ export class PartStore {
         deleteIfPresent(this.#files, path);
       }
     } catch {
-      // No run continues a backup that can't be written.
+      // The backup is not writable. Then no run can continue it, so none needs the mark.
     }
   }
 
-  /** Deletes all other parts. @returns their bytes. */
+  /** Deletes all parts that are not needed. @returns the number of bytes deleted. */
   *keepOnly(isNeeded: (name: string) => boolean): Task<number> {
     let length = 0;
     for (const folder of this.#foldersOnDisk()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells a person how far a long command is. A short one prints nothing. */
+/** Prints the progress of a long command. A short command prints nothing. */
 import type { Clock } from '@aeron/core/internal';
 
 const INTERVAL_NS = 2e9;
@@ -23,7 +23,7 @@ export class Progress {
     this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
   }
 
-  /** The stage has turned out to be longer. */
+  /** Adds to the expected total of the current stage. */
   expect(length: number): void {
     if (this.#stage !== undefined) {
       this.#stage.totalLength += length;
@@ -41,7 +41,7 @@ export class Progress {
       return;
     }
     stage.doneLength += length;
-    // The total may still grow, so 100% would say nothing.
+    // 100% is never printed, because the total may still grow.
     if (stage.doneLength < stage.totalLength && this.#clock.nanoTime() >= this.#dueNs) {
       this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
       const [done, total] = [stage.doneLength / BYTES_PER_MIB, stage.totalLength / BYTES_PER_MIB];

@@ -19,7 +19,7 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 
 type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly recording: StoredRecording };
 
-/** Learns what a member's record needs from a set of snapshots, and from the log after it. */
+/** Reads a set of snapshots and the log after it, and collects the values that a member's record needs. */
 export class SnapshotAndLogReader {
   /** The files that the snapshots name. */
   readonly fileLists: FileLists;
@@ -45,7 +45,7 @@ export class SnapshotAndLogReader {
     }
   }
 
-  /** Reads on, and stops before the first entry that is later than the time. */
+  /** Reads further entries, and stops before the first entry that is later than `untilMs`. */
   *readEntries(entries: Iterable<StoredMessage>, untilMs = Number.POSITIVE_INFINITY): Task<void> {
     const timeOf = ({ timestamp }: { readonly timestamp: number | bigint }): number => this.#msOf(Number(timestamp));
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number>(CLUSTER_SCHEMA, {
@@ -82,7 +82,7 @@ export class SnapshotAndLogReader {
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
     const { label, entries } = readStoredSnapshot(snapshot.recording, ownerAt(index));
-    // A snapshot at position 0 is from an earlier log, and names any position.
+    // A snapshot at position 0 comes from an earlier log, so its label may name any position.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${details}`);

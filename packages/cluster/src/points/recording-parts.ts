@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Log and snapshots as parts. A part has the frames of whole messages. Of padding it has only the header. Session id
- * and stream id are 0, because each replay has others, and equal frames must give equal parts.
+ * Stores the log and the snapshots as parts. A part holds the frames of whole messages, and only the header of a
+ * padding frame. The session id and stream id are set to 0: they differ in each replay, and equal frames must give
+ * equal parts.
  */
 import { messagesOf, type StoredFrame, type StoredRecording } from '@aeron/archive/internal';
 import {
@@ -66,7 +67,7 @@ export class RecordingWriter {
     }
   }
 
-  /** Stores the whole messages that wait. */
+  /** Stores the buffered whole messages as a part. */
   cut(): void {
     if (this.#wholeLength > 0) {
       const bytes = this.#buffer.subarray(0, this.#wholeLength);
@@ -78,7 +79,7 @@ export class RecordingWriter {
     }
   }
 
-  /** All whole messages after a position. */
+  /** Finishes the current part, and returns the recording of all whole messages from `startPosition` on. */
   recording(descriptor: StreamInfo, startPosition: number): PointRecording {
     const { initialTermId, termBufferLength, segmentFileLength, mtuLength } = descriptor;
     const { sessionId, streamId, strippedChannel, originalChannel } = descriptor;

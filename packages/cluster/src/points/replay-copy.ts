@@ -14,7 +14,7 @@ export class ReplayCopy {
   #replay: Replay | undefined;
   #failure: Error | undefined;
   #stopPosition = Number.POSITIVE_INFINITY;
-  /** All frames before it were passed on. */
+  /** All frames before this position have been passed to `onFrame`. */
   position = 0;
 
   constructor(archive: ArchiveSession, onFrame: (buffer: AtomicBuffer, offset: number) => void) {
@@ -44,14 +44,18 @@ export class ReplayCopy {
     }
     this.position += length;
     if (this.position >= this.#stopPosition) {
-      this.close(); // the member can't purge a recording while it is replayed
+      this.close(); // closed at once, because the member can't purge a recording while it is replayed
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
       throw new AeronError('CLUSTER', 'the member has stopped sending: it is down or in an election');
     }
     return length;
   }
 
-  /** The caller polls meanwhile. @param problem what it means if nothing arrives. */
+  /**
+   * Waits until the copy has reached the position. The caller must keep polling meanwhile.
+   *
+   * @param problem the text of the error if nothing arrives within the timeout.
+   */
   *reach(position: number, timeoutNs: number, problem: string): Task<void> {
     const checkProgress = watchProgress(this.#archive.config.platform.clock, timeoutNs, problem);
     while (this.position < position) {
@@ -71,7 +75,8 @@ export class ReplayCopy {
         this.#onFrame(buffer, at);
       }
     } catch (error) {
-      this.#failure = toError(error); // the poll would give it to the error handler of the Aeron client
+      // Stored for later: if it were thrown here, it would go to the error handler of the Aeron client.
+      this.#failure = toError(error);
     }
   };
 }

@@ -4,7 +4,8 @@
  *
  *     query ─▶ snapshots ─▶ log ─▶ files ─▶ check ─▶ manifest
  *
- * The log comes before the files, because the member purges it sooner. A following backup lets it flow on.
+ * The log is copied before the files, because the member purges it sooner. A backup in follow mode keeps receiving the
+ * log afterwards.
  */
 import type { RecordingDescriptor } from '@aeron/archive';
 import { messagesOf } from '@aeron/archive/internal';
@@ -30,26 +31,32 @@ import { PointReader } from './read-point.ts';
 import { framesOf, RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
-/** A following backup asks its member about once a second. An election takes less than this. */
+/**
+ * How long a backup in follow mode waits for an answer from its member, which it asks about once a second. An election
+ * takes less than this.
+ */
 const SILENCE_LIMIT_NS = 3e9;
-/** That is more than an hour of a following backup. */
+/** The most ids of replaced points that a manifest keeps. That covers more than an hour of a backup in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
-/** The member may have damage in the log between two points. No point needs it, so the next attempt leaves it out. */
+/**
+ * After this many failures in the log between two points, the next attempt leaves that log out. The member may have
+ * damage there, and no point needs it.
+ */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
 export interface TakerDependencies extends BackupPlan, QueryDependencies {
   readonly backup: BackupDirectory;
   readonly progress: Progress;
-  /** Whether the log flows on after the first point. */
+  /** Whether the backup keeps receiving the log after the first point (follow mode). */
   readonly follows: boolean;
   readonly readsLocalFiles: boolean;
 }
 
 /** What one attempt of a run leaves for the next. */
 export interface RunMemory {
-  /** The newest point of this run. The run may replace it, and no other. */
+  /** The id of the newest point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
-  /** The attempts since that point that have failed in the log before the member's snapshot. */
+  /** How many attempts since that point have failed while copying the log before the member's snapshot. */
   failedBridgeCount: number;
 }
 
@@ -71,9 +78,9 @@ export class PointTaker {
   #log!: ReplayCopy;
   #base: Base | undefined;
   #fileSources: MemberSources | undefined;
-  /** The newest point, if the log that flows continues it. */
+  /** The newest point, if the log that is being copied continues it. */
   #previous: RestorePoint | undefined;
-  /** The log that the member had at a time. */
+  /** The log position that the next point must reach, and the time at which the member had that position. */
   #goal = { position: 0, timeMs: 0 };
 
   constructor(dependencies: TakerDependencies, memory: RunMemory) {
@@ -101,7 +108,7 @@ export class PointTaker {
     this.#archive?.close();
   }
 
-  /** Whether a part waits for the next point. */
+  /** Whether the next point needs this part. */
   readonly isInUse = (name: string): boolean => this.#writer.parts.some((part) => part.name === name);
 
   *takeFirst(endpoints: readonly string[]): Task<RestorePoint> {
@@ -143,7 +150,7 @@ export class PointTaker {
     return yield* this.#complete(this.#base as Base, asks);
   }
 
-  /** That of the member from which it copies, once it has found one. */
+  /** The endpoint of the member that is being copied. Undefined until a member has been found. */
   get endpoint(): string | undefined {
     return this.#source?.endpoint;
   }
@@ -152,7 +159,10 @@ export class PointTaker {
     return this.#source.response.snapshots[0]?.logPosition ?? 0;
   }
 
-  /** A cluster with Java members has no id. The random number with which its log begins stands in. */
+  /**
+   * Identifies the incarnation of the cluster. A cluster with Java members has no incarnation id, so the initial term
+   * id of its log is used instead.
+   */
   get #incarnation(): string {
     const { incarnationId = NO_INCARNATION } = this.#source.origin ?? {};
     return incarnationId === NO_INCARNATION
@@ -174,7 +184,10 @@ export class PointTaker {
     return descriptor;
   }
 
-  /** Equal positions don't prove that two logs are equal, so the last entry is compared. It has its term and time. */
+  /**
+   * Returns the newest point if the member's log continues it. Equal positions don't prove that two logs are equal, so
+   * the last entry is compared, which includes its term and time.
+   */
   *#continuedPoint(): Task<RestorePoint | undefined> {
     const { backup, config } = this.#dependencies;
     const { endpoint, response } = this.#source;
@@ -212,7 +225,7 @@ export class PointTaker {
       return true;
     });
     const { clock } = this.#dependencies.platform;
-    // The archive refuses a position at which its log has no frame.
+    // An archive error means that the logs differ: the archive refuses a position at which its log has no frame.
     yield* ignoring(
       'ARCHIVE',
       within(clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
@@ -229,7 +242,8 @@ export class PointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
     this.#writer.cuts.add(this.#snapshotPosition);
-    // If damaged log is copied again, the same cuts give the same parts, and so repair the older points.
+    // If damaged log is copied again, cutting it at the same positions gives the same parts, which repairs the older
+    // points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.cuts.add(endPosition);
@@ -261,7 +275,7 @@ export class PointTaker {
     const sources = new MemberSources(dependencies, this.#archive, this.#source, reader.fileLists);
     this.#fileSources = sources;
     try {
-      yield* this.#reachGoal(); // on a slow link, the log would let the reads of files time out
+      yield* this.#reachGoal(); // The log is finished first. On a slow link, it would make the reads of files time out.
       return {
         snapshots,
         reader,
@@ -319,7 +333,8 @@ export class PointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // The members change only between terms. No restore may find log with fewer voters than have committed it.
+    // The members change only between terms, so after an election the configuration may be outdated. A point must never
+    // list fewer voters than have committed its log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
     }
@@ -347,7 +362,11 @@ export class PointTaker {
     return this.#previous;
   }
 
-  /** @param isDue whether the point is worth storing for its later time alone. */
+  /**
+   * Stores the point, or replaces this run's previous point with it.
+   *
+   * @param isDue whether to store the point even if only its time has advanced.
+   */
   #store(point: RestorePoint, isDue: boolean): RestorePoint {
     const { backup } = this.#dependencies;
     const previous = this.#previous;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes what a point has into the directories of a member. */
+/** Writes the contents of a restore point into the directories of a member. */
 import { importRecordings } from '@aeron/archive/internal';
 import { AeronError, type FileSync, type Files, type Task, until } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
@@ -9,10 +9,10 @@ import type { PartStore } from './part-store.ts';
 import type { Progress } from './progress.ts';
 import { framesOf } from './recording-parts.ts';
 
-/** The snapshots get the ids that follow, in their order. */
+/** The recording id of the restored log. The snapshots get the following ids, in their order. */
 export const LOG_RECORDING_ID = 0;
 const BLOCK_LENGTH = 4096;
-/** For the catalog, the commit files and the record of the member. */
+/** The extra disk space for the catalog, the commit files and the record of the member. */
 const SPARE_LENGTH = 128 * 1024;
 const MAX_PENDING_COUNT = 8;
 /** The disk writes this much of a long file while the rest is copied. */
@@ -27,7 +27,7 @@ export interface PointTarget {
 /** @throws AeronError STORAGE_SPACE. */
 export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiveDirectory }: PointTarget): void {
   const filesLength = lengthOf(point.files) + BLOCK_LENGTH * point.files.length;
-  // Two directories with the same figures are taken to be on one file system.
+  // Two directories with the same total and usable space are assumed to be on one file system.
   const isShared =
     files.totalSpace(clusterDirectory) === files.totalSpace(archiveDirectory) &&
     files.usableSpace(clusterDirectory) === files.usableSpace(archiveDirectory);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A driver with keys admits only members to a channel, unless the channel says otherwise. In a cluster, only ingress
- * and egress also admit clients, and the consensus channel admits replicas. A driver without keys is not affected. See
- * ADR 120.
+ * A driver with security keys admits only members to a channel, unless the channel says otherwise. In a cluster, only
+ * ingress and egress also admit clients, and the consensus channel admits replicas. A driver without security keys is
+ * not affected. See ADR 120.
  */
 import type { Aeron } from '@aeron/client';
 import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';
 
-/** A driver gets its keys only at its start, so the result can be cached. */
+/** Caches for each Aeron client whether its driver has security keys. A driver gets its keys only at its start. */
 const secureClients = new WeakMap<Aeron, boolean>();
 
 export function isSecure(aeron: Aeron): boolean {
@@ -16,7 +16,7 @@ export function isSecure(aeron: Aeron): boolean {
   return known;
 }
 
-/** Sets `security` in a UDP channel that has none, if the driver has keys. */
+/** Adds the parameter `security` to a UDP channel that lacks it, if the driver has security keys. */
 export function withSecurity(aeron: Aeron, channel: string, security: 'replicas' | 'clients' | 'replies'): string {
   if (!isSecure(aeron)) {
     return channel;

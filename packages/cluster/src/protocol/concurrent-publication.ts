@@ -17,7 +17,7 @@ export function addConcurrentPublication(
 }
 
 /**
- * A new leader asks for this many publications to clients at a time. The media driver serves commands in their order,
- * so those of the election would otherwise wait behind a thousand others.
+ * A new leader asks for this many publications to clients at a time. The media driver runs commands in order, so
+ * without a limit the commands of the election could wait behind a thousand such requests.
  */
 export const EGRESS_ADDS_AT_ONCE = 16;

@@ -16,7 +16,7 @@ export function configurationMessage(
   return { ...configuration, memberId, isCommitted, isAnswer, joinId: NULL_VALUE, members };
 }
 
-/** @param message has passed `configurationOf`. */
+/** Returns the member that has sent the message. @param message a message that `configurationOf` has accepted. */
 export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
   return memberWith(members.find(({ id }) => id === memberId) as (typeof members)[number]);
 }

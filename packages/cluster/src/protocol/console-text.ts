@@ -2,13 +2,13 @@
 import { isAeronError } from '@aeron/core/internal';
 import { isRestartRequest } from './restart-request.ts';
 
-/** Chains of causes can be circular. */
+/** The most causes that are followed, because a chain of causes can be circular. */
 const CAUSE_DEPTH_LIMIT = 8;
 const REFUSAL_CODES = ['CONFIGURATION', 'FORMAT_TOO_NEW', 'TERMINATED'] as const;
 
 /**
- * The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a
- * service. A deliberate refusal, of the settings or of the data, needs none.
+ * Returns the message of an error. The stack of its root cause is added if the error is unexpected, ends the node, or
+ * comes from a service. A deliberate refusal of the settings or of the data gets no stack.
  */
 export function consoleText(error: Error): string {
   let origin = error;

@@ -3,17 +3,17 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 
-/** A copy of a message that has to wait: its owner may change the bytes. */
+/** Copies a message that has to wait, because its owner may change the bytes meanwhile. */
 export function copyOf(message: MessageBytes | MessageParts, offset = 0, length?: number): Uint8Array {
   const bytes = viewOf(message);
-  // Not `slice`: that of a Buffer shares the memory.
+  // `slice` is avoided, because on a Buffer it shares the memory instead of copying it.
   return new Uint8Array(bytes.subarray(offset, length === undefined ? undefined : offset + length));
 }
 
 /**
  * The bytes of a message in one array, without a copy if possible.
  *
- * @throws AeronError INVALID_ARGUMENT if it is none.
+ * @throws AeronError INVALID_ARGUMENT if the argument is not a valid message.
  */
 export function viewOf(message: MessageBytes | MessageParts): Uint8Array {
   return Array.isArray(message)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * @returns a function that finds the name of a value of an enumeration; undefined for one that only newer versions
- * know.
+ * @returns a function that finds the name of an enumeration value. That function returns undefined for a value that
+ * only newer versions know.
  */
 export function enumNames<E extends Readonly<Record<string, number>>>(
   enumeration: E,

@@ -4,16 +4,17 @@ import type { MemberRequestFields } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import type { MemberRole } from '../consensus/configuration.ts';
 
-/** An answer repeats parts of its request, and must fit one message. */
+/** The limit for the text of a request. An answer repeats parts of its request, and must fit one message. */
 const MAX_REQUEST_LENGTH = 3000;
 
 /** In the order of their codes on the wire. */
 const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
 /**
- * It names a goal, so it may be repeated. The leader keeps no request, so it can't tell a finished removal from a
- * mistyped name. Whoever removes a member therefore asks for its id with `find` first. A tool takes back its request
- * with `withdraw`.
+ * A request to list or change the members. It names a goal, so it is safe to repeat.
+ *
+ * The leader does not store requests, so it can't tell a finished removal from a mistyped name. A sender that removes a
+ * member therefore first asks for the member's id with `find`. A tool takes back its request with `withdraw`.
  */
 export interface MemberRequest {
   readonly action: (typeof MEMBER_ACTIONS)[number];
@@ -27,10 +28,10 @@ export interface MemberRequest {
 export const ANSWER_CODES = ['DONE', 'ASK_AGAIN', 'REFUSED', 'BEGUN'] as const;
 
 export interface MemberAnswer {
-  /** BEGUN is an ASK_AGAIN after which the change can happen without another request. */
+  /** BEGUN is like ASK_AGAIN, except that the change can now happen even without another request. */
   readonly code: (typeof ANSWER_CODES)[number];
   readonly text: string;
-  /** The member that the request is about, if it is done. */
+  /** The id of the member that the request is about. It is set when the request is done. */
   readonly memberId?: number | undefined;
   /** The answer to `list`. */
   readonly states?: readonly MemberState[];
@@ -44,9 +45,9 @@ export interface MemberState {
   readonly isReachable: boolean;
   /** Whether it is reachable, and has caught up. */
   readonly isInStep: boolean;
-  /** The time since the leader last heard it; -1 if it has not since it leads. */
+  /** The time since the leader last heard the member; -1 if it has not heard the member since it became leader. */
   readonly silentMs: number;
-  /** The bytes of the committed log that it lacked when it was last heard; -1 if the leader does not know. */
+  /** The bytes of committed log that the member lacked when it was last heard; -1 if the leader does not know. */
   readonly behindBytes: number;
   /** The release that it last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if the leader does not know. */
   readonly build: string;
@@ -56,9 +57,12 @@ export interface MemberState {
 
 /** A member of a cluster, as its leader sees it. */
 export interface ClusterMemberInfo extends MemberState {
-  /** No other member of the cluster ever has it. */
+  /** The member's id. It is never given to another member of the cluster. */
   readonly id: number;
-  /** `host:port` as given to `serve`. If the member has other ports than the five above that one, all its endpoints. */
+  /**
+   * `host:port` as given to `serve`. If the member's other ports are not the five that follow this port, the address
+   * lists all its endpoints.
+   */
   readonly address: string;
   readonly role: MemberRole;
 }

@@ -15,12 +15,12 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
   SbeMessageOf<ClusterMessages, Name>['set']
 >[0];
 
-/** Holds every message without groups and variable-length fields. */
+/** Enough bytes for any message, not counting its groups and variable-length fields. */
 const FIXED_LENGTH = 256;
 /** Room for one element of a group, in bytes. */
 const ELEMENT_LENGTH = 64;
 const INITIAL_LENGTH = 2048;
-/** An offer fails once when the publication rotates to its next term. */
+/** How often an offer is tried. An offer fails once when the publication rotates to its next term. */
 const ATTEMPTS = 3;
 
 export class MessageWriter {

@@ -2,7 +2,7 @@
 /** A running service can't load a snapshot. So a member replaces its state by restarting module and services. */
 import { AeronError, AgentTerminationError, isAeronError } from '@aeron/core/internal';
 
-/** The agent of the module or of a service throws this. See `startRestartable`. */
+/** Returns the error that the agent of the module or of a service throws to restart. See `startRestartable`. */
 export function restartRequest(reason: string): AgentTerminationError {
   const cause = new AeronError('CLUSTER_RESTART', reason);
   return new AgentTerminationError(`consensus module and services must restart: ${reason}`, { cause });

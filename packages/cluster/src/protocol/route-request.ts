@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Programs written for Java Aeron send two requests without their last field, not even its length. A Java member reads
- * zeros beyond the end of the message there, and so takes the field for empty.
+ * Accepts two kinds of request that programs written for Java Aeron send incomplete: the last field is missing, and so
+ * is its length. A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
  */
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { refuseNewerMessage } from '@aeron/codecs/internal';

@@ -10,20 +10,20 @@ import { copyOf } from './copy-of.ts';
 /** Bytes that precede each application message. After `tryClaim`, write the message after them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
 
-/** What the log takes for a message besides its payload. */
+/** The bytes that a message takes in the log in addition to its payload. */
 export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_HEADER_LENGTH;
 
 /**
- * The timestamp by which a client marks a session message as a query. Every leader replaces the timestamp of ingress,
- * so one that does not know the mark appends an ordinary message.
+ * The timestamp by which a client marks a session message as a query. Every leader overwrites the timestamp of an
+ * ingress message, so a leader that does not know the mark just appends an ordinary message.
  */
 export const QUERY_MARK = -0x51_55_45_52_59;
 
-/** Template id and schema id lie side by side in the header of a message. */
+/** The offset of the template id in a message header. The schema id follows, so one read gets both. */
 const IDS_OFFSET = 2;
 const SESSION_MESSAGE_IDS = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId | (CLUSTER_SCHEMA.id << 16);
 
-/** Whether a message of the cluster's protocol is one of the application. */
+/** Whether a message of the cluster's protocol carries an application message. */
 export function isSessionMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
   return length >= SESSION_HEADER_LENGTH && buffer.view.getInt32(offset + IDS_OFFSET, true) === SESSION_MESSAGE_IDS;
 }

@@ -32,7 +32,8 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
-    // Java Aeron ignores the first request, and answers the second.
+    // A Java archive ignores the first request, but answers this second one. So that answer shows whether the first
+    // request is supported.
     yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
     return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
@@ -41,8 +42,8 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
 }
 
 /**
- * Ends when a recording is on the disk up to a position, at any sync level. A Java archive syncs only by
- * its own setting.
+ * Ends when a recording is on the disk up to a position, whatever the archive's sync level. A Java archive can't be
+ * asked to sync, and follows only its own setting.
  *
  * @throws ArchiveError if a sync has failed; AeronError TIMEOUT if the disk stalls.
  */
@@ -69,7 +70,10 @@ export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: numbe
   yield* makeDurable(archive, recordingId, yield* snapshotLength(archive, recordingId));
 }
 
-/** The recording of a snapshot stops only some time after its last message. */
+/**
+ * Returns the length of a snapshot. Its recording may still be active, because it stops only some time after the last
+ * message.
+ */
 export function* snapshotLength(archive: ArchiveSession, recordingId: number): Task<number> {
   return activePosition(archive, recordingId) ?? (yield* stoppedPosition(archive, recordingId));
 }

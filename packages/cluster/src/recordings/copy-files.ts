@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives a directory the files that a set of snapshots names. Repairs, standby snapshots, backups and restores all use
- * it. It verifies the local bytes, and fetches the blocks that are not among them. See ADR 238.
+ * Fills a directory with the files that a set of snapshots names. It verifies the local bytes, and fetches the blocks
+ * that are missing or damaged. Repairs, standby snapshots, backups and restores all use it. See ADR 238.
  */
 import { AeronError, directoryOf, type Platform, polling, startFileSync, type Task } from '@aeron/core/internal';
 import { rangesText } from '../files/byte-ranges.ts';
@@ -37,12 +37,15 @@ interface Target {
 export class FileCopier {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   readonly #clusterDirectory: string;
-  /** By path, what the disk is known to have durably. So an attempt that has failed is not lost. */
+  /**
+   * By path, the prefix of each file that is known to be durable on the disk. With it, the work of a failed attempt is
+   * not repeated.
+   */
   readonly #known = new Map<string, FilePrefix>();
 
   /**
-   * @param known the lists of snapshots that count in this directory. Their bytes are not read again, unless they are
-   * unverified.
+   * @param known the file lists of the valid snapshots in this directory. The bytes that they list are not read again,
+   * unless the file is marked as unverified.
    */
   constructor(platform: Pick<Platform, 'clock' | 'files'>, clusterDirectory: string, known: FileLists = []) {
     this.#platform = platform;
@@ -73,7 +76,7 @@ export class FileCopier {
     }
   }
 
-  /** As `copy`, but blocks that no source has are only a part of the result. */
+  /** Like `copy`, but it does not throw if no source has some blocks. The result lists those blocks instead. */
   *copyAvailable(wanted: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(wanted);

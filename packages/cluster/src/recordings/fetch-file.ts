@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a file of a service from several sources, each block from one that has it intact. See ADR 261. */
+/** Reads a file of a service from several sources. Each block comes from a source that has it intact. See ADR 261. */
 import type { Clock, Task } from '@aeron/core/internal';
 import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import { DISK_STEP, FileBlockReader, type ReadBytes, type Run, type Stretch } from '../files/file-block-reader.ts';
@@ -7,12 +7,12 @@ import { differ, type FilePrefix } from '../files/file-blocks.ts';
 import { type ListedFile, neededStretches } from '../files/service-file-list.ts';
 import type { FileRange, FileSource } from './file-sources.ts';
 
-/** The next source is asked too if one has not answered in this time. */
+/** If a source has not answered within this time, the next source is asked too. */
 const PATIENCE_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
 const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
 
-/** The sources for any number of files. A source is connected only when those before it have not delivered. */
+/** The sources for any number of files. A source is connected only when the sources before it have not delivered. */
 export class SourcePool {
   readonly sources: readonly FileSource[];
   readonly #clock: Clock;
@@ -21,21 +21,25 @@ export class SourcePool {
   readonly #refusing = new Set<FileSource>();
   #lastAskedNs = 0;
 
-  /** @param connectLimitNs after this time nobody waits for a source any more. */
+  /** @param connectLimitNs a source that has not connected within this time counts as unreachable. */
   constructor(clock: Clock, sources: readonly FileSource[], connectLimitNs = Number.POSITIVE_INFINITY) {
     this.sources = sources;
     this.#clock = clock;
     this.#connectLimitNs = connectLimitNs;
   }
 
-  /** Call it during long other work, because an archive closes a session that is not read. */
+  /** Polls the sources. Call it during long other work too, because an archive closes a session that is not read. */
   poll(): void {
     for (const source of this.#askedNs.keys()) {
       source.poll();
     }
   }
 
-  /** @param problems of the sources that are out of the question. It gets those that can't be reached. */
+  /**
+   * Waits for the next source that can be read. The result is undefined if none is left.
+   *
+   * @param problems the sources to skip, each with its problem. Sources that can't be reached are added to it.
+   */
   *next(problems: Map<FileSource, string>): Task<FileSource | undefined> {
     for (;;) {
       const nowNs = this.#clock.nanoTime();
@@ -76,7 +80,10 @@ export class SourcePool {
     }
   }
 
-  /** Whether it has shown all that it was asked for. A member that is starting, for example, answers with errors. */
+  /**
+   * Whether the source has answered all reads without an error. A member that is starting, for example, answers with
+   * errors.
+   */
   hasAnswered(source: FileSource): boolean {
     return source.poll() === true && !this.#refusing.has(source);
   }
@@ -88,26 +95,35 @@ export class SourcePool {
   }
 }
 
-/** Gets bytes in the order of the file, and may keep them. */
+/** Receives bytes in the order of the file. The function may keep the array. */
 type OnBytes = (position: number, bytes: Uint8Array) => void;
 
 export interface Fetched {
-  /** What no source has delivered. */
+  /** The ranges that no source has delivered. */
   readonly missing: readonly ByteRange[];
-  /** What the sources have said about that. See `problemsText`. */
+  /** Why each source has not delivered the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
-  /** The sources do not continue the prefix. Drop what was delivered, and fetch the file from its start. */
+  /**
+   * True if the sources' blocks do not continue the local prefix. The caller must drop what was delivered, and fetch
+   * the file from its start.
+   */
   readonly isPrefixForeign?: boolean;
-  /** This source has delivered blocks of another incarnation. Drop what was delivered, and fetch again without it. */
+  /**
+   * A source that has delivered blocks of another incarnation. The caller must drop what was delivered, and fetch again
+   * without this source.
+   */
   readonly foreignSource?: FileSource | undefined;
 }
 
 export interface FetchedFile {
   readonly serviceId: number;
   readonly file: ListedFile;
-  /** Sources that were a `foreignSource` for this file. */
+  /** The sources to skip, because they were a `foreignSource` for this file. */
   readonly without?: readonly FileSource[];
-  /** An earlier attempt has compared the incarnations, which can take a read of the whole file. */
+  /**
+   * True if an earlier attempt has already compared the incarnations. The comparison is then skipped, because it can
+   * require reading the whole file.
+   */
   readonly isRetry?: boolean;
 }
 
@@ -116,7 +132,7 @@ export function problemsText(problems: Fetched['problems']): string {
 }
 
 /**
- * Delivers all that follows a prefix, with zeros for what is given up or missing.
+ * Delivers the bytes of a file that follow a prefix, with zeros for ranges that are given up or missing.
  *
  * @throws only what `onBytes` throws.
  */
@@ -160,7 +176,7 @@ class StretchFetch {
   readonly #readers = new Map<FileSource, FileBlockReader>();
   /** The sources that were told of their damage. Each then verifies its whole file. */
   readonly #told = new Set<FileSource>();
-  /** The source of the last run. It is asked first, because its next read is on its way. */
+  /** The source that delivered the last blocks. It is asked first, because its next read is already under way. */
   #source: FileSource | undefined;
 
   constructor(pool: SourcePool, wanted: FetchedFile, stretch: Stretch) {
@@ -221,7 +237,10 @@ class StretchFetch {
     return undefined;
   }
 
-  /** Whether a source has other blocks before the position. In another incarnation, no block may even begin there. */
+  /**
+   * Whether a source has different blocks before the position. In a copy from another incarnation, the position may
+   * even lie inside a block.
+   */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
       const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#wanted.isRetry;

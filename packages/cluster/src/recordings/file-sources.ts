@@ -8,9 +8,9 @@ import { readerOfPath } from '../files/file-block-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
 
-/** The shortest terms, which are the default for answers, would let only 32 KiB be on their way. */
+/** The term length for the answers. The default is the shortest term length, which allows only 32 KiB in flight. */
 const RESPONSE_TERM_LENGTH = '1m';
-/** A poll reads about one chunk. */
+/** The most polls of the session in one step. One poll reads about one chunk. */
 const POLLS_PER_STEP = 64;
 
 export interface FileRange {
@@ -21,20 +21,22 @@ export interface FileRange {
 }
 
 export interface FileSource {
-  /** Names it in errors. */
+  /** The name of the source in error messages. */
   readonly label: string;
   /** The incarnation id of its files, if that is known. */
   readonly incarnation?: string;
   /**
-   * Does what is due. The first call begins to connect.
+   * Does the work that is due. The first call begins to connect.
    *
-   * @returns whether it can be read; the reason if it never can.
+   * @returns whether the source can be read now; or a text with the reason if it never can.
    */
   poll(): boolean | string;
   /**
-   * The first step sends the request. A second read may begin before the first has ended, and may be left unfinished.
+   * Reads a range of a file. The first step of the task sends the request. A second read may begin before the first has
+   * ended, and may be left unfinished.
    *
-   * @returns unverified bytes: zeros for what can't be read, and fewer only where the copy ends.
+   * @returns unverified bytes, with zeros for what can't be read. The result is shorter than the range only where the
+   * source's copy ends.
    * @throws Error if the source has nothing more of this file.
    */
   read(range: FileRange): Task<Uint8Array>;
@@ -92,7 +94,7 @@ export class ArchiveFileSource implements FileSource {
         this.#session = this.#connecting.poll();
       }
       for (let count = 0; count < POLLS_PER_STEP && (this.#session?.poll() ?? 0) > 0; count++) {
-        // The answer to a read has many fragments.
+        // The session is polled repeatedly, because the answer to a read has many fragments.
       }
     } catch (error) {
       this.#failure = toError(error).message;
@@ -116,13 +118,17 @@ export class ArchiveFileSource implements FileSource {
       }
       return bytes;
     } catch (error) {
-      // A Java archive never answers. It must not cost a timeout for each file.
+      // A Java archive never answers. So one timeout marks the source as failed, or each file would cost another
+      // timeout.
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
     }
   }
 
-  /** A report that fails costs only time, because the scrub of that member finds the damage too. */
+  /**
+   * Tells the member that its copy is damaged. A failed report only delays the repair, because the scrub of that member
+   * finds the damage too.
+   */
   *reportDamage({ name, ...place }: Omit<FileRange, 'length'>): Task<void> {
     const fields = { ...place, length: 0, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
@@ -135,7 +141,7 @@ export class ArchiveFileSource implements FileSource {
   }
 }
 
-/** The cluster directory of a backup. */
+/** Returns a source that reads the files in the cluster directory of a backup. */
 export function directorySource(files: Files, clusterDirectory: string): FileSource {
   return {
     label: `directory=${clusterDirectory}`,
@@ -146,7 +152,10 @@ export function directorySource(files: Files, clusterDirectory: string): FileSou
   };
 }
 
-/** Lets other members and backups read the files of this member. The answer has the ms since their last read, or -1. */
+/**
+ * Lets other members and backups read the files of this member. The archive's answer has the milliseconds since the
+ * files were last read, or -1.
+ */
 export function shareFiles(
   archive: ArchiveSession,
   config: { readonly clusterId: number; readonly servicesDirectoryName: string },

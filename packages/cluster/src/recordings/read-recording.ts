@@ -40,7 +40,7 @@ export function* readRecording(archive: ArchiveSession, range: RecordingRange, o
   }
 }
 
-/** The range must not be empty. */
+/** Opens a replay of the range, which must not be empty. */
 export function openRange(archive: ArchiveSession, range: RecordingRange): Task<Replay> {
   const { recordingId, replayChannel, replayStreamId, startPosition: position, stopPosition } = range;
   return openReplay(archive, {
@@ -52,7 +52,7 @@ export function openRange(archive: ArchiveSession, range: RecordingRange): Task<
 }
 
 /**
- * Reads on until `onMessage` has enough, or to the end of the range. Without `onMessage` the fragments are skipped.
+ * Reads until `onMessage` returns true, or to the end of the range. Without `onMessage` the fragments are skipped.
  *
  * @returns the number of fragments.
  * @throws AeronError ARCHIVE if the replay ends early; what `onMessage` throws.
@@ -67,7 +67,8 @@ export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?
           try {
             isEnough = onMessage(buffer, offset, length, header.position);
           } catch (error) {
-            failure = toError(error); // a poll would give it to the error handler of the Aeron client
+            // Stored for later: if it were thrown here, it would go to the error handler of the Aeron client.
+            failure = toError(error);
             isEnough = true;
           }
           return isEnough ? ControlledAction.BREAK : ControlledAction.CONTINUE;

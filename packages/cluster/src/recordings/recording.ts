@@ -59,7 +59,7 @@ export class Recording {
   get position(): number {
     if (this.#counterId !== NULL_COUNTER_ID) {
       const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
-      // The counter may have been reused before it was read.
+      // The value counts only if the recording is still active afterwards, because the counter may have been reused.
       if (position > this.#position && this.#isActive) {
         this.#position = position;
       }
@@ -134,7 +134,7 @@ export class Recording {
     }
   }
 
-  /** Id of the counter with its position, while it is active. */
+  /** The id of the counter that holds the recorded position; undefined once the recording has stopped. */
   get counterId(): number | undefined {
     return this.#hasStopped ? undefined : this.#counterId;
   }

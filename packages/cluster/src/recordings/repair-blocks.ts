@@ -11,8 +11,9 @@ import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from '.
 import type { FileSource } from './file-sources.ts';
 
 /**
- * Only the end of a stretch shows whether its blocks are of this incarnation, and once they are written they look
- * intact. So they wait in memory. What exceeds this length is fetched a second time.
+ * The most fetched bytes that are held in memory before they are written. Only the end of a stretch shows whether its
+ * blocks are from this incarnation, and wrong blocks would look intact once written. Bytes beyond this length are
+ * fetched a second time.
  */
 const HELD_LENGTH = 48 * 1024 ** 2;
 /** A member that can serve without a block waits this long for a source. */
@@ -21,9 +22,9 @@ export const CONNECT_LIMIT_NS = 2.5e9;
 interface RepairTarget extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
-  /** The sources may be of any incarnation, so only blocks that lead to a known checksum are taken. */
+  /** True if the sources may be from any incarnation. Then only blocks that lead to a known checksum are accepted. */
   readonly needsProof?: boolean;
-  /** Called if a write has met a bad sector, which may also have held a part of a block beside the stretch. */
+  /** Called if a write has hit a bad sector. That sector may also have held a part of a block outside the stretch. */
   readonly onBadSector?: () => void;
 }
 
@@ -47,7 +48,7 @@ export function* repairBlocks(pool: SourcePool, target: RepairTarget, damaged: r
   }
   if (result.writtenLength > 0) {
     yield* synced(startFileSync(files, path));
-    // The next read shows whether the service has what it needs now.
+    // The `needed` mark is removed. The service's next read shows whether it still lacks something.
     deleteIfPresent(files, filePath(directory, file.name, 'needed'));
     if (isNew) {
       yield* synced(files.startDirectorySync(directory));
@@ -89,7 +90,10 @@ function* repairStretch(pool: SourcePool, target: RepairTarget, stretch: Stretch
   return { missing, problems: fetched.problems, writtenLength };
 }
 
-/** Fetches a stretch until no source of another incarnation has had a part in it. */
+/**
+ * Fetches a stretch into memory. If a source of another incarnation has contributed, it fetches again without that
+ * source.
+ */
 function* hold(pool: SourcePool, target: RepairTarget, stretch: Stretch) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];

@@ -40,7 +40,7 @@ export interface Copy {
 
 interface ReplicateOptions {
   readonly stopPosition?: number;
-  /** Of the replay, and so of the copy. It must be new. */
+  /** The session id of the replay, and so of the copy. It must not have been used before. */
   readonly sessionId?: number;
   readonly onProgress?: (position: number) => void;
 }
@@ -96,7 +96,7 @@ export function* replicate(
       dstRecordingId: copy.dstRecordingId,
       stopPosition,
       replicationChannel: source.replicationChannel,
-      // A new session id keeps the data of an earlier attempt out.
+      // A new session id keeps the data of an earlier attempt out of this copy.
       replicationSessionId: sessionId ?? aeron.nextCorrelationId() | 0,
       encodedCredentials: source.credentialsSupplier?.encodedCredentials(),
       srcResponseChannel: source.responseChannel,
@@ -139,7 +139,10 @@ export function* replicate(
   }
 }
 
-/** Works before the archive has answered, too: the copy must not go on beside the log of the next leader. */
+/**
+ * Stops a replication, even if the archive has not answered its request yet. The copy must not keep running while the
+ * next leader's log is recorded.
+ */
 function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void {
   if (!request.isDone) {
     request.onDone = () => stopReplication(archive, request);
@@ -151,8 +154,9 @@ function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void
 
 // Copies stopped recordings from another archive. The caller polls the session of the local archive.
 //
-// The record announces each copy by a random session id, which the archive stores with it. So the copies that never
-// reached recording.log can be found and deleted, also after a crash, and no other recording is. See ADR 161.
+// Before each copy, the member's record stores a random session id, which the archive then stores with the copy. So a
+// copy that never reached recording.log can be found and deleted, even after a crash, without the risk of deleting
+// another recording. See ADR 161.
 //
 // @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
 
@@ -182,7 +186,8 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
     }
     return snapshots.map((snapshot, index) => ({ ...snapshot, recordingId: copies[index]?.dstRecordingId }));
   } catch (error) {
-    // Repeated attempts must not fill the disk. If this fails too, a sweep follows.
+    // The copies are deleted, so that repeated attempts don't fill the disk. If that fails too, `sweepCopies` deletes
+    // them later.
     for (const { dstRecordingId } of copies.filter((copy) => copy.dstRecordingId !== NULL_VALUE)) {
       yield* deleteCopy(archive, dstRecordingId);
     }
@@ -190,16 +195,16 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   }
 }
 
-/** Deletes the announced copies that recording.log does not name. Store finished copies there first. */
+/** Deletes the pending copies that recording.log does not name. So store finished copies in recording.log first. */
 export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
     const found = yield* listRecordings(archive, pending.minRecordingId);
     const id = found.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
-    // The entry of a standby has an id of another archive.
+    // A standby's entry does not count, because its recording id belongs to another archive.
     const isStored = memberFiles.recordingLog.entries.some(
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
     );
-    // A copy that is still in use must not prevent a start. The next sweep tries again.
+    // A copy that is still in use stays pending, so that it does not prevent a start. The next sweep tries again.
     if (id === undefined || isStored || (yield* deleteCopy(archive, id))) {
       memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
     }

@@ -42,13 +42,13 @@ const TYPE_IDS = { module: 1, service: 2 } as const;
 export const WRITTEN_IN_BACKGROUND = -2;
 
 const MIN_TERM_LENGTH = 64 * 1024;
-/** Longer terms do not make a snapshot faster. */
+/** The longest term that is chosen for speed. Longer terms do not make a snapshot faster. */
 const STREAMING_TERM_LENGTH = 1024 ** 2;
-/** Longer terms do not allow longer messages. */
+/** The longest term that is chosen at all. Longer terms do not allow longer messages. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
-/** A message may take this part of a term. */
+/** A term must be this many times as long as the longest message. */
 const MESSAGES_PER_TERM = 8;
-/** Covers the header and the fields of fixed length of each entry. */
+/** An upper bound for the header and the fixed-length fields of any entry. */
 const MAX_FIXED_LENGTH = 128;
 
 /** A recording that should be the snapshot of this owner. */
@@ -56,7 +56,7 @@ export interface SnapshotPlace extends ReplayPlace {
   readonly owner: keyof typeof TYPE_IDS;
 }
 
-/** What both markers say. */
+/** The fields that the begin marker and the end marker both contain. */
 export interface SnapshotLabel {
   readonly leadershipTermId: number;
   readonly logPosition: number;
@@ -82,7 +82,7 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
   readonly channel: string;
   readonly streamId: number;
   readonly entries: readonly SnapshotEntry[];
-  /** Undefined if they are not known before the body is written. */
+  /** The lengths of the body's messages. Undefined if they are not known before the body is written. */
   readonly bodyLengths: MessageLengths | undefined;
   readonly writeBody: (writer: SnapshotWriter) => Task<void>;
 }
@@ -116,13 +116,14 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
     yield* recording.reached(publication.position);
     return recording.recordingId;
   } finally {
-    pending.cancel(); // the recording ends with it
+    pending.cancel(); // closing the publication also ends the recording
   }
 }
 
 /**
- * Gives the stream terms that fit the snapshot, unless the channel names their length. The default terms of a driver
- * make a mapping of 192 MiB, which V8 answers with a full garbage collection in each thread. See ADR 231.
+ * Returns the channel with a term length that fits the snapshot, unless the channel already sets one. A driver's
+ * default term length needs a mapping of 192 MiB, which makes V8 run a full garbage collection in each thread. See ADR
+ * 231.
  */
 function fittedChannel({ channel, entries, bodyLengths }: NewSnapshot): string {
   const uri = ChannelUri.parse(channel);
@@ -141,7 +142,7 @@ function fittedChannel({ channel, entries, bodyLengths }: NewSnapshot): string {
   return uri.toString();
 }
 
-/** The encoded entry is not longer than this. */
+/** Returns an upper bound for the encoded length of the entry. */
 function lengthBound([, fields, payload]: SnapshotEntry): number {
   let length = MAX_FIXED_LENGTH + (payload?.length ?? 0);
   for (const value of Object.values(fields)) {
@@ -178,7 +179,7 @@ export class SnapshotWriter {
   }
 }
 
-/** The methods get each message before the body. */
+/** Callbacks for the messages that precede the body of a snapshot. */
 export interface HeadReader {
   readonly onBegin?: (label: SnapshotLabel) => void;
   readonly onEntry?: (buffer: AtomicBuffer, offset: number, length: number) => void;
@@ -187,10 +188,10 @@ export interface HeadReader {
 
 export interface OpenSnapshot {
   readonly label: SnapshotLabel;
-  /** The files of the service that belong to it. */
+  /** The service files that the snapshot names. */
   readonly files: readonly ListedFile[];
   readonly range: RecordingRange;
-  /** It stands at the start of the body. The caller closes it. */
+  /** The replay, positioned at the start of the body. The caller closes it. */
   readonly replay: Replay;
 }
 
@@ -248,7 +249,12 @@ export function* openSnapshot(
   }
 }
 
-/** The files that the snapshots of the services name. @param set in any order. @throws as `openSnapshot`. */
+/**
+ * Reads the lists of files that the snapshots of the services name.
+ *
+ * @param set the snapshots, in any order.
+ * @throws as `openSnapshot`.
+ */
 export function* readFileLists(
   archive: ArchiveSession,
   place: Omit<ReplayPlace, 'recordingId'>,
@@ -303,10 +309,12 @@ function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Snapsho
 }
 
 /**
- * The one check of a snapshot: after it was written, at a start, and in a backup. It covers all frames and the markers.
+ * Verifies all frames and the markers of a snapshot. The same check is used after a snapshot was written, at a start,
+ * and in a backup.
  *
- * @param logPosition where the snapshot was taken. One at position 0 is from an earlier log, and names any position.
- * @returns its label and the files that it names, or a text that says what is wrong with it.
+ * @param logPosition where the snapshot was taken. A snapshot at position 0 comes from an earlier log, so its label may
+ * name any position.
+ * @returns the snapshot's label and the files that it names, or a text that says what is wrong with it.
  */
 export function* verifySnapshot(
   archive: ArchiveSession,
@@ -339,7 +347,7 @@ export function* verifySnapshot(
   }
 }
 
-/** The owner of each snapshot of a set, in which that of the module comes first. */
+/** Returns the owner of the snapshot at this index of a set. The module's snapshot comes first. */
 export function ownerAt(index: number): SnapshotPlace['owner'] {
   return index === 0 ? 'module' : 'service';
 }

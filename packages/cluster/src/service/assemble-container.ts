@@ -60,7 +60,8 @@ import { ServiceTap } from './service-tap.ts';
 import { StandbyReaders } from './standby-readers.ts';
 
 /**
- * Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module.
+ * Each cluster has 100 stream ids for the responses of the archive. The ids of its services follow the id of its
+ * consensus module.
  */
 const STREAMS_PER_CLUSTER = 100;
 const FIRST_RESPONSE_STREAM = 121;
@@ -234,7 +235,7 @@ async function assemble(
     close: () => {
       void aeron.close();
       errors.close();
-      markFile.close(); // last: from then on another process may run the service
+      markFile.close(); // closed last, because another process may run the service from then on
     },
   };
 }
@@ -290,9 +291,12 @@ function writeHeader(config: ContainerConfig, markFile: MarkFile): void {
 
 const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
-/** Background work that fails would fail in each duty cycle. */
+/** The pause after background work has failed. Without it, the work would fail again in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-/** All work of a service that reads the log causes a wake-up. Only its heartbeats need a timer. */
+/**
+ * How late a tick may be while the service waits for the log. All its other work causes a wake-up, so only its
+ * heartbeats depend on the tick.
+ */
 const TICK_SLACK_NS = 250_000_000;
 
 class ServiceAgent implements Agent {
@@ -344,7 +348,7 @@ class ServiceAgent implements Agent {
     return isReading && link.isFlushed && !sessions.isBusy && !readers.isBusy && service.doBackgroundWork === undefined;
   }
 
-  /** A service may use promises to load and to write snapshots. */
+  /** Whether the event loop must run now, because a service may use promises to load and to write snapshots. */
   get needsEventLoop(): boolean {
     return this.#stepName === 'START_SERVICE' || this.#life.snapshots.needsEventLoop;
   }
@@ -362,7 +366,7 @@ class ServiceAgent implements Agent {
         throw tap.termination;
       }
       this.#life.workCount = 0;
-      // A thread that rests ticks when its timer has fired.
+      // While the thread rests, a tick is due only after the job's timer has fired.
       const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();

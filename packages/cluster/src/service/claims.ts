@@ -9,8 +9,8 @@ import { AeronError, AtomicBuffer } from '@aeron/core';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
 /**
- * Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. It must touch no others, and
- * must not send anything.
+ * Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. The function must not touch
+ * any other bytes, and must not send anything.
  */
 export type ClaimWriter = (buffer: AtomicBuffer, offset: number) => void;
 
@@ -19,7 +19,10 @@ export class Claims {
   #scratch = AtomicBuffer.allocate(0);
   #isWriting = false;
 
-  /** A message sent inside a claim would precede the claimed one on some members, and follow it on others. */
+  /**
+   * Throws if it is called inside a claim. A message sent there would precede the claimed message on some members, and
+   * follow it on others.
+   */
   checkNotWriting(): void {
     if (this.#isWriting) {
       throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', "a service can't send inside a claim");
@@ -29,9 +32,9 @@ export class Claims {
   /**
    * Calls `write` once.
    *
-   * @param publication undefined if the message must not be sent directly.
-   * @returns undefined if the message is sent. Otherwise a buffer that begins with it, and is valid until the next
-   * claim.
+   * @param publication the publication in which to claim; undefined if the message must not be sent directly.
+   * @returns undefined if the message is sent. Otherwise a buffer that begins with the message, and is valid until the
+   * next claim.
    */
   write(
     publication: Publication | undefined,

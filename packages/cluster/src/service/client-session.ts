@@ -51,13 +51,13 @@ export class ClientSession {
     this.#egress = egress;
   }
 
-  /** The role of the key of the client's driver. Undefined in a cluster without keys. */
+  /** The role of the security key that the client's driver uses. Undefined in a cluster without security keys. */
   get keyRole(): 'member' | 'replica' | 'client' | undefined {
     const owner = ownerOf(this.responseChannel);
     return owner && keyRoleOf(owner);
   }
 
-  /** Whether the client has no key, although the cluster had keys when the session opened. */
+  /** Whether the client has no security key, although the cluster had such keys when the session opened. */
   get isKeyless(): boolean {
     return isKeyless(this);
   }
@@ -70,7 +70,10 @@ export class ClientSession {
     return this.#egress.maxMessageLength;
   }
 
-  /** @internal Whether much waits for the client. Only the answer to a query may depend on it. */
+  /**
+   * @internal Whether many bytes are queued for the client. This differs between the members, so only the answer to a
+   * query may depend on it.
+   */
   get isCongested(): boolean {
     return this.#egress.isCongested;
   }
@@ -114,12 +117,16 @@ export class ClientSession {
 const CLOSE_TIMEOUT_NS = 10e9;
 
 /**
- * What a message that waits takes on the heap besides its bytes: a record, a view, its buffer, and a place in an array.
+ * The heap memory that a waiting message takes in addition to its bytes: a record, a view, the view's buffer, and a
+ * slot in an array.
  */
 export const WAITING_OVERHEAD_LENGTH = 320;
-/** All sessions of one caller together may hold as much as this many. */
+/** All sessions of one caller together may queue this many times the limit of one session. */
 const SESSIONS_PER_CALLER = 4;
-/** The rest of a session's queue is for what one entry sends. */
+/**
+ * A session is congested when its queue is fuller than this. The rest of the queue is left for the messages that one
+ * log entry may send.
+ */
 const CONGESTED_FRACTION = 1 / 4;
 
 /** The dependencies that all sessions of a service share. */
@@ -129,17 +136,17 @@ export interface EgressDependencies {
   readonly claims: Claims;
   readonly hold: AnswerHold;
   readonly tap: ServiceTap;
-  /** Memory for the messages that wait for one client, in bytes. */
+  /** The memory limit for the messages that wait for one client, in bytes. */
   readonly maxWaitingLength: number;
-  /** The same for all clients together. */
+  /** The memory limit for the waiting messages of all clients together, in bytes. */
   readonly maxTotalLength: number;
-  /** The same memory as it is used, by the owners of the sessions. */
+  /** The memory that waiting messages currently use, by the owner of their sessions. */
   readonly waitingByOwner: Map<string, number>;
   readonly waitingTotal: { length: number };
   readonly onError: ErrorHandler;
   /** The sessions to poll. */
   readonly busy: Set<SessionEgress>;
-  /** The inherited sessions whose publication the media driver is adding. */
+  /** The sessions from an earlier leader whose publication the media driver is currently adding. */
   readonly adding: Set<SessionEgress>;
   /** Asks the consensus module for the end of a session. */
   readonly postClose: (clusterSessionId: number) => void;
@@ -158,7 +165,10 @@ export class SessionEgress {
   readonly #dependencies: EgressDependencies;
   readonly #info: ClientSessionInfo;
   readonly #header = newSessionHeader();
-  /** The session whose stream this one uses, and the connected sessions that use the stream of this one. */
+  /**
+   * For a relayed session, `#gateway` is the gateway's session, whose stream it uses. For a gateway's session,
+   * `#relayed` has the connected sessions that use its stream.
+   */
   readonly #gateway: SessionEgress | undefined;
   #relayed: Set<SessionEgress> | undefined;
   #isLeader = false;
@@ -166,7 +176,7 @@ export class SessionEgress {
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
   #waitingLength = 0;
-  /** Set while the end of the session waits for `count` messages. */
+  /** Set while the session is closing, and `count` queued messages must still be sent first. */
   #closing: { count: number; deadlineNs: number | undefined } | undefined;
 
   constructor(dependencies: EgressDependencies, info: ClientSessionInfo, gateway?: SessionEgress) {
@@ -187,7 +197,8 @@ export class SessionEgress {
   /**
    * Opens the egress publication, because this member leads now.
    *
-   * @param isInherited such sessions come all at once, so they take turns. A new one never waits behind them.
+   * @param isInherited true for a session from an earlier leader. Such sessions all connect at the same moment, so only
+   * a few add their publication at a time. A new session never waits behind them.
    */
   connect(isInherited: boolean): void {
     if (gatewayIdOf(this.#info) !== undefined) {
@@ -203,7 +214,10 @@ export class SessionEgress {
     this.#dependencies.busy.add(this);
   }
 
-  /** The session of the gateway may have ended. Then this one is about to end too. */
+  /**
+   * Begins to use the stream of the gateway. It does nothing if the gateway's session has ended, because this session
+   * is then about to end too.
+   */
   #joinGateway(): void {
     const gateway = this.#gateway;
     if (gateway === undefined || !gateway.#isLeader) {
@@ -294,7 +308,11 @@ export class SessionEgress {
     return sessionOwner(this.#info) ?? `session:${this.#info.clusterSessionId}`;
   }
 
-  /** @returns the memory that all sessions of the owner hold afterwards. */
+  /**
+   * Adds `changeLength` to the memory of the waiting messages.
+   *
+   * @returns the memory that all sessions of the owner hold afterwards.
+   */
   #count(changeLength: number): number {
     const { waitingByOwner, waitingTotal } = this.#dependencies;
     const owner = this.#owner;
@@ -365,7 +383,8 @@ export class SessionEgress {
     if (this.#waiting.length === 0) {
       busy.delete(this);
     } else if (sent > 0 && this.#gateway !== undefined) {
-      // The other sessions of the gateway get the next room in its stream.
+      // Moves this session to the end of the queue, so that the gateway's other sessions are the next to use its
+      // stream.
       busy.delete(this);
       busy.add(this);
     }
@@ -413,8 +432,8 @@ export class SessionEgress {
     try {
       return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
     } catch (error) {
-      // The client chooses the channel, and with it the longest message. An error would interrupt the service on the
-      // leader alone.
+      // The client chooses the channel, and so the maximum message length. The error is not thrown to the service,
+      // because it would occur only on the leader.
       this.#giveUp("a message can't be sent to a client", toError(error).message);
       return true;
     }

@@ -40,7 +40,7 @@ export class ClientSessions {
     };
   }
 
-  /** Whether messages or connections wait. */
+  /** Whether any session has messages to send, or is still connecting. */
   get isBusy(): boolean {
     return this.#busy.size > 0;
   }
@@ -91,7 +91,7 @@ export class ClientSessions {
     }
   }
 
-  /** Repeats the close requests on a new leader, because those of an earlier leader may be lost. */
+  /** Repeats the close requests on a new leader, because the requests made under an earlier leader may be lost. */
   repeatClosing(): void {
     for (const { session, egress } of this.#entries.values()) {
       if (session.isClosing) {

@@ -4,9 +4,9 @@ const TWO_POW_32 = 2 ** 32;
 const SEED_ROUNDS = 15;
 
 /**
- * Random numbers that are the same on all members. They follow from the position of the entry that the service handles,
- * so they need no state, also after a restart from a snapshot. Anybody who knows the log can predict them: never use
- * them for secrets. The generator is sfc32, which has 128 bits of state. It can't be changed once logs exist.
+ * Random numbers that are the same on all members. They are derived from the position of the entry that the service
+ * handles, so no state has to be saved in a snapshot. Anybody who knows the log can predict them: never use them for
+ * secrets. The generator is sfc32, which has 128 bits of state. The algorithm can't be changed once logs exist.
  */
 export class ClusterRandom {
   #logPosition = -1;

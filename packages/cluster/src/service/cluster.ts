@@ -93,14 +93,17 @@ export class Cluster {
     return this.#state.incarnationId;
   }
 
-  /** @internal Undefined until the service has joined a log; null if the consensus module does not tell them. */
+  /**
+   * @internal The members, as the consensus module's greeting names them. Undefined until the service has joined a log;
+   * null if the module sends no greeting.
+   */
   get greetedMembers(): GreetedMembers | null | undefined {
     return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
   }
 
   /**
-   * Whether this member has restarted because its state differed from that of the others. A service must then discard
-   * what it has cached from the last run. It reads the disk, so call it in `onStart`.
+   * Whether this member has restarted because its state differed from the state of the other members. If so, a service
+   * must discard what it has cached from the last run. This method reads the disk, so call it in `onStart`.
    * @internal
    */
   wasOutvoted(): boolean {
@@ -174,13 +177,14 @@ export class Cluster {
   }
 
   /**
-   * Like `offer`, for a message that differs between the members, such as a secret or the version of their code. All of
-   * them must call it for the same entry. The log gets the bytes of one leader, and no client can send in its place.
+   * Like `offer`, for a message that differs between the members, such as a secret or the version of their code. All
+   * members must call it for the same entry. The log gets the bytes of one leader, and no client can send such a
+   * message instead.
    */
   offerOwn(message: MessageBytes | MessageParts): void {
     this.#callbacks.requireEntry('offerOwn');
     const bytes = viewOf(message);
-    this.#tap.onOutput('offer', -1); // the members compare only the call
+    this.#tap.onOutput('offer', -1); // the members compare only that the call was made, not its bytes
     this.#link.offer(bytes, 0, bytes.length);
   }
 
@@ -236,9 +240,9 @@ export class Cluster {
   }
 
   /**
-   * Goes on with the current entry after its callback has returned, for work that grows with the state. Each duty cycle
-   * runs one step, so the member stays alive. The steps may do all that the callback may. Later entries and queries
-   * wait.
+   * Continues the current entry after its callback has returned. Use it for work that grows with the state. Each duty
+   * cycle runs one step, so the member stays responsive. The steps may do all that the callback may do. Later entries
+   * and queries wait until the steps have ended.
    *
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already.
    */
@@ -266,15 +270,17 @@ export class Cluster {
   }
 
   /**
-   * Says that the present message was invalid, or that its caller may not send it. The leader then asks `onValidate`
-   * about the next messages of that caller, before they enter the log. It changes nothing that the members share.
+   * Reports that the current message was invalid, or that its caller was not allowed to send it. The leader then asks
+   * `onValidate` about the next messages of that caller, before they enter the log. The replicated state is not
+   * affected.
    */
   markRefused(): void {
     this.#meter.onRefused();
   }
 
   /**
-   * For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared.
+   * Records how long a handler has taken, for a service with `hasTypedCalls`. Pass only names that the service has
+   * declared.
    *
    * @internal
    */

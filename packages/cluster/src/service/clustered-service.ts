@@ -25,8 +25,8 @@ export interface LeadershipTerm {
 export type SnapshotMessages = AsyncIterable<Message>;
 
 /**
- * The result of `onTakeSnapshot`: one message, or many from an array or a generator. The container copies them, and
- * then goes on with the log while it stores the copy.
+ * The result of `onTakeSnapshot`: one message, or many from an array or a generator. The container copies the messages.
+ * It then continues with the log while it stores the copy.
  */
 export type SnapshotContents =
   | Iterable<MessageBytes | MessageParts>
@@ -38,52 +38,58 @@ export type SnapshotContents =
  */
 export interface BackgroundSnapshot {
   /**
-   * Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that.
+   * The messages of the snapshot. They must be made from a copy of the state that was taken in `onTakeSnapshot`. The
+   * body of a generator runs too late to take that copy.
    */
   readonly inBackground: SnapshotContents;
   /**
-   * No message has more bytes than this. The container then maps a short stream. Without it, the stream has the default
-   * term length of the driver, and mapping that starts a garbage collection in each thread of the member.
+   * An upper bound for the length of each message, in bytes. It lets the container map a stream with short terms.
+   * Without it, the stream has the driver's default term length, and mapping such a stream starts a garbage collection
+   * in each thread of the member.
    */
   readonly maxMessageLength?: Size;
 }
 
 /** The query of a client that reads at a standby. */
 export interface StandbyQuery {
-  /** A client can send any bytes. */
+  /** The bytes of the query. They are unchecked: a client can send any bytes. */
   readonly data: Uint8Array;
   /**
-   * The state has all that the cluster had committed this long before the query arrived. Up to 0 means that it lacks
-   * nothing that the client can have seen elsewhere. It is Infinity only if the query may not wait.
+   * The age of the state: it includes everything that the cluster had committed this long before the query arrived. A
+   * value of 0 or less means that the state lacks nothing that the client can have seen elsewhere. The age is Infinity
+   * only if `mayWait` is false.
    */
   readonly ageMs: number;
-  /** False if the client has too many queries that wait. Then this is the last call for its oldest one. */
+  /**
+   * Whether the service may postpone the query by returning `wait`. It is false if the client has too many waiting
+   * queries. This call is then the last one for the client's oldest query.
+   */
   readonly mayWait: boolean;
 }
 
 /**
- * A replicated service. All members call it with the same entries of the log in the same order, so it must be
- * deterministic: it must not use clocks, random numbers, files or the network, and must not wait. `Cluster` has a time
- * and random numbers that are the same everywhere.
+ * A replicated service. All members call it with the same log entries in the same order, so it must be deterministic:
+ * it must not use clocks, random numbers, files or the network, and must not wait. `Cluster` provides a time and random
+ * numbers that are the same on all members.
  *
- * An error in a callback is logged and counted, and the service goes on with the changes that it has made until then.
- * An error in `onTakeSnapshot` cancels the snapshot. One in `onStart` ends the node, as does an
+ * An error in a callback is logged and counted. The service then continues, and keeps the changes that it made before
+ * the error. An error in `onTakeSnapshot` cancels the snapshot. An error in `onStart` ends the node, as does an
  * `AgentTerminationError`.
  *
  * @source aeron-cluster/ClusteredService
  */
 export interface ClusteredService {
   /**
-   * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and
-   * prices each call by its name, as `cluster.recordCall` tells it.
+   * Whether the messages of this service use the envelope of typed services. If so, the leader may split lists of
+   * commands. It also estimates the cost of each call by its name, from the durations given to `cluster.recordCall`.
    * @internal
    */
   readonly hasTypedCalls?: boolean;
   /**
-   * The node starts. It may wait here, and nowhere else.
+   * Called when the node starts. This is the only callback in which the service may wait.
    *
-   * @param snapshot what `onTakeSnapshot` has written; undefined if there is no snapshot.
-   * All of it must be read. Messages are valid until the next one is read.
+   * @param snapshot the messages that `onTakeSnapshot` has written; undefined if there is no snapshot. The service must
+   * read all of them. Each message is valid until the next one is read.
    */
   onStart?(cluster: Cluster, snapshot: SnapshotMessages | undefined): void | Promise<void>;
   /** A client has connected. */
@@ -106,27 +112,28 @@ export interface ClusteredService {
     header: Header,
   ): void;
   /**
-   * A query of a client, on the leader alone. It may only read the state and answer. The state then holds every message
-   * that was answered before the query was sent, and all earlier messages of this session.
+   * Answers a query of a client. It runs only on the leader, and may only read the state and answer. The state includes
+   * every message that was answered before the query was sent, and all earlier messages of this session.
    *
-   * A query comes through the log to `onSessionMessage` instead if the cluster has a Java consensus module,
-   * if a service has no `onQuery`, or if it is too long for the control channel. So both callbacks must be able to
-   * answer it.
+   * In three cases a query goes through the log to `onSessionMessage` instead: the cluster has a Java consensus module,
+   * a service has no `onQuery`, or the query is too long for the control channel. So both callbacks must be able to
+   * answer a query.
    *
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
   /**
-   * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the
+   * Decides whether a message may enter the log. Like `onQuery`, it runs only on the leader, and may only read the
    * state and answer. It is called only for callers whose messages the service has lately marked with
-   * `cluster.markRefused`, and only if the member has one service and the cluster no Java member. So
-   * `onSessionMessage` must still check each message.
+   * `cluster.markRefused`. It also requires that the member has a single service, and that the cluster has no Java
+   * member. So `onSessionMessage` must still check each message.
    *
-   * With `hasTypedCalls` it is also called for every message while no majority has its storage reserve. If it
-   * admits a list then, it is asked again for each call of the list.
+   * With `hasTypedCalls` it is also called for every message while the disks are full, which means that no majority of
+   * the members has its storage reserve free. If it admits a list of calls in that state, it is called again for each
+   * call of the list.
    *
-   * @param isDiskFull whether the cluster is in that state. Then admit only what frees space, or needs next
-   * to none.
+   * @param isDiskFull whether the disks are full in that sense. If so, admit only messages that free space, or that
+   * need almost none.
    * @returns false to drop the message.
    */
   onValidate?(
@@ -137,18 +144,23 @@ export interface ClusteredService {
     isDiskFull: boolean,
   ): boolean;
   /**
-   * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
-   * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.
+   * Answers a query on a standby, from a client that has connected with `readsStandby`. It works like `onQuery`, which
+   * the service must have too. The client's session is not in the log, so neither the other callbacks nor `Cluster` see
+   * that session.
    *
    * @returns `wait` to get the query again when the state or its age has changed.
    */
   onStandbyQuery?(session: ClientSession, query: StandbyQuery): 'wait' | undefined;
   /**
-   * Called in place of `onSessionMessage` for a message that the operator has had skipped, because the service hung on
-   * it. The service can refuse it here, and remember to refuse its copies. See `aeron.cluster.service.skip.positions`.
+   * Called in place of `onSessionMessage` for a message that the operator has told the member to skip, because the
+   * service hung on it. Here the service can refuse the message, and remember to refuse later copies of it. See
+   * `aeron.cluster.service.skip.positions`.
    */
   onSkippedMessage?(session: ClientSession | undefined, buffer: AtomicBuffer, offset: number, length: number): void;
-  /** A timer has expired. @param correlationId of `scheduleTimer`; a bigint beyond 2^53. */
+  /**
+   * A timer has expired.
+   * @param correlationId the id that was given to `scheduleTimer`. An id beyond 2^53 is a bigint.
+   */
   onTimerEvent?(correlationId: number | bigint, timestamp: number): void;
   /** A leader begins its term. */
   onNewLeadershipTerm?(term: LeadershipTerm): void;
@@ -158,7 +170,7 @@ export interface ClusteredService {
    * @returns the state. The log waits until all of it is copied, except for a {@link BackgroundSnapshot}.
    */
   onTakeSnapshot?(): SnapshotContents | BackgroundSnapshot;
-  /** This member has another role. The replicated state must not depend on it. */
+  /** Called when the role of this member changes. The replicated state must not depend on the role. */
   onRoleChange?(role: ClusterRole): void;
   /** The node ends. */
   onTerminate?(cluster: Cluster): void;

@@ -16,11 +16,12 @@ export interface ContainerDependencies extends ServerDependencies {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
   /**
-   * The service runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
-   * blocks the loop, or as `invoked`: then nothing runs until the application calls `container.invoker.invoke()`.
+   * How the service uses the calling thread. As `guest` (default) it shares the thread's event loop. As `owner` it is
+   * faster, but blocks the event loop. With `invoked`, nothing runs until the application calls
+   * `container.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
-  /** The invoker of a media driver in the same thread that is in INVOKER mode. */
+  /** The invoker of the media driver, if the driver runs in the same thread in INVOKER mode. */
   readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
   readonly appVersionValidator?: AppVersionValidator;
@@ -34,7 +35,7 @@ export interface ContainerPlan {
   readonly config: ContainerConfig;
   readonly sources: Pick<ServiceContext, 'properties' | 'environment'>;
   readonly service: ClusteredService;
-  /** Only simulations set it. */
+  /** Observes the inputs and outputs of the service. Only simulations set it. */
   readonly observer?: ServiceObserver;
   readonly platform: Platform;
   readonly onError: ErrorHandler;
@@ -74,7 +75,10 @@ export async function planContainer(options: ContainerOptions): Promise<Containe
   };
 }
 
-/** Checks the service at launch. Otherwise each message would fail while the member looks healthy. */
+/**
+ * Checks at launch that the service has `onSessionMessage`. Without this check, each message would fail while the
+ * member looks healthy.
+ */
 function checked(service: ClusteredService): ClusteredService {
   if (typeof service?.onSessionMessage !== 'function') {
     throw new ConfigurationError(

@@ -162,14 +162,14 @@ export type ContainerSettings = SettingsConfig<typeof containerSettings>;
 // The settings of a service container, resolved.
 
 /**
- * The settings that a user may give. Each setting has the property and the environment variable of Java Aeron as
- * well.
+ * The settings that a user may give as options. Each setting can also be given by the same property or environment
+ * variable as in Java Aeron.
  */
 export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;
 
-/** Settings that are unset in the table and follow from others. */
+/** The settings that have no default in the settings table, and are derived from other settings. */
 export interface DerivedContainerSettings {
-  /** Undefined if major versions must be equal. */
+  /** Decides which other versions of the application are accepted. If it is undefined, major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
   readonly serviceName: string;
   /** An absolute path, as are the next two. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures what each session costs the service, and tells the consensus module, whose admission waits for it. See
- * ADR 220.
+ * Measures how much of the service's time each session uses, and reports that to the consensus module. The module's
+ * admission waits for these reports. See ADR 220.
  */
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
 import { kindOf, NS_PER_MS } from '@aeron/core/internal';
@@ -11,26 +11,27 @@ import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
 /**
- * A report wakes the module, so one covers several cheap calls, unless the module waits for it. The first of these
- * limits makes it due.
+ * A report is due as soon as one of these four limits is reached. Each report wakes the consensus module, so several
+ * cheap calls share one report, unless the module is waiting for it.
  */
 const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
 const REPORT_DELAY_NS = 250 * NS_PER_MS;
-/** While the module waits, a report does not wait for the end of the duty cycle after this much work. */
+/** While the module waits for a report, this much work triggers the report at once, before the duty cycle ends. */
 const AWAITED_WORK_NS = NS_PER_MS;
-/** So many fit a message at the shortest term length. */
+/** The most sessions in one report. This many fit into one message, even with the shortest term length. */
 const MAX_SESSION_COUNT = 256;
 
 /**
- * A price is the average of calls that together reach one of these limits. So one pause of the thread hardly moves it.
+ * The price of a handler is the average duration of its calls. It is recomputed when the calls together reach one of
+ * these two limits, so a single pause of the thread hardly changes it.
  */
 const PRICE_WORK_NS = 20 * NS_PER_MS;
 const PRICE_CALL_COUNT = 256;
-/** So many calls that are far cheaper lower it early. */
+/** The price is lowered early once at least this many calls have been far cheaper than the price, on average. */
 const CHEAP_CALL_COUNT = 4;
-/** Below this, the average of the session is good enough. */
+/** A lower price is reported as 0. For such cheap calls, the average cost of the session is a good enough estimate. */
 const MIN_PRICE_NS = 100_000;
 
 interface SessionCost {
@@ -46,9 +47,9 @@ interface Price {
 }
 
 export class CostMeter {
-  /** The time at which the present piece of work began. */
+  /** The time at which the current unit of work began. */
   startNs = 0;
-  /** The longest piece of work since it was reset. It can explain a pause. */
+  /** The duration of the longest unit of work since this field was reset. It can explain a pause of the thread. */
   longestNs = 0;
   /** Whether the module waits for the next report. */
   isAwaited = false;
@@ -57,7 +58,7 @@ export class CostMeter {
   readonly #serviceId: number;
   readonly #prices = new Map<string, Price>();
   #costs: SessionCost[] = [];
-  /** Whom the present piece of work is for, and the length of its message. */
+  /** The session that is charged for the current unit of work, and the length of the message being handled. */
   #current: SessionCost | undefined;
   #currentLength = 0;
   #reportAtNs = Number.POSITIVE_INFINITY;
@@ -73,14 +74,17 @@ export class CostMeter {
     this.#serviceId = serviceId;
   }
 
-  /** A message of the log begins. Only the leader admits, so only its services count. */
+  /** Begins to measure a message of the log. Only the leader does admission, so only the leader's services measure. */
   onMessage(session: ClientSession | undefined, length: number): void {
     if (session !== undefined && this.#state.role === 'LEADER') {
       this.#begin(session, length);
     }
   }
 
-  /** A query begins. @param session undefined if it has ended meanwhile. */
+  /**
+   * Begins to measure a query.
+   * @param session the sender of the query; undefined if that session has ended meanwhile.
+   */
   onQuery(session: ClientSession | undefined, queryId: number, length: number): void {
     this.#queryId = queryId;
     if (session === undefined) {
@@ -90,7 +94,7 @@ export class CostMeter {
     }
   }
 
-  /** The present message should not have entered the log. */
+  /** Notes that the service has refused the current message, which should not have entered the log. */
   onRefused(): void {
     if (this.#current !== undefined) {
       this.#current.refusedLength += this.#currentLength;
@@ -99,7 +103,10 @@ export class CostMeter {
     }
   }
 
-  /** Ends a piece of work, and begins the next. @param isWithinEntry whether that is for the same message. */
+  /**
+   * Ends one unit of work, and begins the next.
+   * @param isWithinEntry whether the next unit belongs to the same message.
+   */
   lap(nowNs: number, isWithinEntry: boolean): void {
     const current = this.#current;
     if (nowNs - this.startNs > this.longestNs) {
@@ -122,7 +129,7 @@ export class CostMeter {
     this.startNs = nowNs;
   }
 
-  /** Call it at the end of each duty cycle. */
+  /** Sends a report if one is due. Call it at the end of each duty cycle. */
   poll(nowNs: number): void {
     const isDue =
       nowNs >= this.#reportAtNs || this.#messageCount >= REPORT_MESSAGE_COUNT || this.#length >= REPORT_LENGTH;
@@ -131,7 +138,10 @@ export class CostMeter {
     }
   }
 
-  /** A handler of a typed service has run. All members note it, so that a new leader knows the prices of commands. */
+  /**
+   * Records the duration of one call of a typed service's handler, and updates the handler's price. All members do
+   * this, so that a new leader already knows the prices of commands.
+   */
   onCall(name: string, durationNs: number): void {
     let price = this.#prices.get(name);
     if (price === undefined) {

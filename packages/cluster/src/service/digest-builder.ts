@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hashes what passes through a service. The hashes begin anew at each snapshot, so a member that starts from one gets
- * the same as the others. All members make digests at the same positions without talking to each other: after the last
- * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
+ * Hashes the inputs and outputs of a service. The hashes restart at each snapshot, so a member that starts from a
+ * snapshot gets the same hashes as the other members. All members make digests at the same log positions without
+ * talking to each other: after the last entry of each period of cluster time, at each snapshot and failure, and where
+ * the log pauses.
  */
 
 import { continueCrc32 } from '@aeron/archive/internal';
@@ -13,12 +14,18 @@ import type { LogState } from '../state/service-log-state.ts';
 import type { OutputKind } from './service-observer.ts';
 
 const PERIOD_MS = 500;
-/** Cluster time stands still after the leader's clock was set back. */
+/**
+ * A period also ends after this many bytes of log, because cluster time can stand still after the leader's clock was
+ * set back.
+ */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
-/** A digest covers all earlier ones since the snapshot, so the oldest may be dropped. */
+/**
+ * The most digests that wait for the end of a snapshot. The oldest may be dropped, because each digest covers all
+ * earlier ones since the snapshot.
+ */
 const MAX_WAITING_COUNT = 64;
-/** From this length on, the call of native code saves more than it costs. */
+/** Input of at least this length is hashed by native code, which then saves more time than the call costs. */
 const NATIVE_LENGTH = 256;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
@@ -42,7 +49,10 @@ export class DigestBuilder {
   #answerHash = 0;
   #roleHash = 0;
   #snapshotHash = 0;
-  /** Set while a snapshot is being written. Later digests wait, so that all come in the order of their positions. */
+  /**
+   * The digest at the position of the snapshot, set while that snapshot is being written. Later digests wait meanwhile,
+   * so that all digests are sent in the order of their positions.
+   */
   #beforeSnapshot: ServiceDigest | undefined;
   readonly #waiting: ServiceDigest[] = [];
 
@@ -52,7 +62,9 @@ export class DigestBuilder {
     this.#onDigest = onDigest;
   }
 
-  /** The empty digest tells the module that this service takes part, and from where. */
+  /**
+   * Sends an empty digest. It tells the module that this service takes part in the comparison, and from which position.
+   */
   onStart(logPosition: number): void {
     this.#beginAt(logPosition);
     this.#onDigest(this.#digest());
@@ -80,7 +92,8 @@ export class DigestBuilder {
   onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
     const hash = digestOf(digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
-    // Sums, because the order within an entry may follow that of a Map, which loading a snapshot can change.
+    // Most outputs are summed, so that their order does not matter. Their order within an entry may follow the order of
+    // a Map, which can change when a snapshot is loaded.
     if (kind === 'send' || kind === 'closeSession') {
       this.#answerHash = (this.#answerHash + hash) | 0;
     } else {
@@ -88,7 +101,10 @@ export class DigestBuilder {
     }
   }
 
-  /** A failure ends its entry, and is compared at once. @returns false if that is not possible now. */
+  /**
+   * Posts a digest at once, so that the members compare a failure. This is possible because a failure ends its entry.
+   * @returns false if no digest can be posted now.
+   */
   onFailure(): boolean {
     this.#post();
     return this.#postedPosition === this.#logPosition;
@@ -115,7 +131,7 @@ export class DigestBuilder {
     }
   }
 
-  /** Notices a pause of the log. */
+  /** Posts a digest when the log has paused for `PAUSE_NS`. */
   poll(nowNs: number): void {
     if (this.#polledPosition !== this.#logPosition) {
       this.#polledPosition = this.#logPosition;
@@ -163,7 +179,10 @@ export class DigestBuilder {
   }
 }
 
-/** A CRC is a bijection of its start value too, so two hashes that differ never meet again on equal input. */
+/**
+ * Continues a hash with more bytes. For a given input, a CRC maps different start values to different results. So once
+ * two hashes differ, equal input never makes them equal again.
+ */
 export function digestOf(hash: number, bytes: Uint8Array, offset: number, length: number): number {
   return length < NATIVE_LENGTH
     ? digestBytes(hash, bytes, offset, length)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that happens to the files of a service outside its calls: the cut at a start, the list for a snapshot, writes and
- * syncs in the background, the removal of deleted files, and the scrub. See ADR 237.
+ * Maintains the files of a service outside the service's own calls. It truncates the files at a start, lists them for a
+ * snapshot, writes and syncs them in the background, removes deleted files, and runs the scrub. See ADR 237.
  */
 import { DeletedFilesFlyweight } from '@aeron/codecs/cluster';
 import {
@@ -38,19 +38,24 @@ const CHECK_INTERVAL_NS = 50e6;
 /** A buffer is written after about this time, so that a file that is no longer appended to holds no memory. */
 const FLUSH_INTERVAL_NS = 2e9;
 const RETRY_INTERVAL_NS = 250e6;
-/** The work of one duty cycle, so that entries do not wait for it. */
+/** These two constants limit the work of one duty cycle, so that log entries are not delayed. */
 const FLUSHES_PER_STEP = 8;
 const FILES_PER_STEP = 200;
-/** Node has four threads for syncs, and the archive needs some of them for the log. */
+/** The most syncs that run at once. Node has four threads for syncs, and the archive needs some of them for the log. */
 const MAX_SYNC_COUNT = 2;
-/** Syncs begin before a snapshot at these lengths. One long sync would hold up those of the log on the same disk. */
+/**
+ * A sync begins early, without waiting for a snapshot, when one file or all files together have this many unsynced
+ * bytes. Otherwise one long sync would hold up the syncs of the log on the same disk.
+ */
 const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
 const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
-/** A step of the scrub reads 512 KiB, so it reads 1 MiB in a second. */
+/** The time between two steps of the scrub. A step reads 512 KiB, so the scrub reads 1 MiB per second. */
 const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 const REPORT_INTERVAL_NS = 1e9;
-/** A reader's report may be false. So the checks that reports cause read at most 8 MiB in a second, on average. */
+/**
+ * Limits the checks that damage reports cause to 8 MiB per second, on average, because a reader's report may be false.
+ */
 const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
 interface FileKeeperDependencies {
@@ -68,7 +73,10 @@ interface FileKeeperDependencies {
 export class FileKeeper {
   readonly store: FileStore;
   readonly fileRepair: OnlineFileRepair;
-  /** Files that were deleted up to this log position may leave the disk. The consensus module says so. */
+  /**
+   * Files that were deleted up to this log position may be removed from the disk. The consensus module sends this
+   * position.
+   */
   releasedPosition = -1;
   /** Whether the next duty cycle has work. */
   isBusy = false;
@@ -95,7 +103,7 @@ export class FileKeeper {
     this.#scrubAtNs = dependencies.platform.clock.nanoTime() + SCRUB_PAUSE_NS;
   }
 
-  /** Cuts the files back to a snapshot. The log has the rest. */
+  /** Truncates the files to the lengths that a snapshot lists. The replay of the log writes the rest again. */
   *load(listed: readonly ListedFile[]): Task<void> {
     const { platform, state } = this.#dependencies;
     const { files } = platform;
@@ -116,7 +124,8 @@ export class FileKeeper {
     const incompleteNames = new Set(incomplete.map(({ file }) => file.name));
     for (const kind of ['unverified', 'needed'] as const) {
       for (const name of names[kind]) {
-        // An older snapshot may name an unverified file that this one does not.
+        // Keep the `unverified` mark of a file that is still on the disk, even if this snapshot does not list the file.
+        // An older snapshot may list it.
         if (kind === 'needed' || !(names.dat.has(name) || incompleteNames.has(name))) {
           deleteIfPresent(files, filePath(directory, name, kind));
         }
@@ -125,7 +134,7 @@ export class FileKeeper {
     for (const each of incomplete) {
       this.fileRepair.onLoaded(each);
     }
-    // The other files belong to older snapshots, or the replay creates them again.
+    // The remaining files count as deleted. They belong to older snapshots, or the replay creates them again.
     for (const name of names.dat) {
       store.deleted.set(name, { logPosition: Math.max(0, state.logPosition) });
       store.isUsed = true;
@@ -133,7 +142,8 @@ export class FileKeeper {
   }
 
   /**
-   * The entries by which a snapshot names the files. Call it before the next entry of the log, and then `makeDurable`.
+   * Returns the snapshot entries that list the files. Call it before the next log entry is applied, and call
+   * `makeDurable` afterwards.
    */
   list(): SnapshotEntry[] {
     const listed: ListedFile[] = [];
@@ -156,7 +166,11 @@ export class FileKeeper {
     return this.#changed.length > 0 || this.store.hasNewNames;
   }
 
-  /** Ends when the disk has all that `list` has named. The log may go on meanwhile. @throws Error if the disk fails. */
+  /**
+   * Syncs everything that `list` has listed, and ends when it is durable. The service may apply more log entries
+   * meanwhile.
+   * @throws Error if the disk fails.
+   */
   *makeDurable(): Task<void> {
     const { store } = this;
     this.#isSyncingForSnapshot = true;
@@ -217,7 +231,8 @@ export class FileKeeper {
   }
 
   /**
-   * The bytes wait in their buffers meanwhile, and the log waits when those are full.
+   * Retries a write that has failed. Until writes work again, appended bytes stay in their buffers. When the buffers
+   * are full, the service stops reading the log.
    *
    * @returns whether writes work again.
    */
@@ -245,7 +260,7 @@ export class FileKeeper {
     return true;
   }
 
-  /** Removes one file, because the file system takes a while for a long one. */
+  /** Removes at most one released file per call, because the file system needs some time to remove a long file. */
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
     const { deleted, directory } = this.store;
@@ -313,8 +328,8 @@ export class FileKeeper {
     for (const running of this.#syncs) {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
-        // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them
-        // again.
+        // Retrying is unsafe, because a later sync could succeed without storing these bytes. So the service restarts.
+        // The next start cuts the bytes off, and its replay writes them again.
         this.fileRepair.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
@@ -344,7 +359,7 @@ export class FileKeeper {
     store.hasNewDirectory = false;
   }
 
-  /** Has the files verified in which another member or a backup has found damage. */
+  /** Schedules the verification of files in which another member or a backup has reported damage. */
   #pollReports(nowNs: number): void {
     if (nowNs < this.#reportsAtNs) {
       return;
@@ -377,7 +392,10 @@ export class FileKeeper {
     }
   }
 
-  /** A pass begins anywhere, so that a member that restarts often does not always read the same files. */
+  /**
+   * Verifies all files once. It begins at a random file, so that a member that restarts often does not always read the
+   * same files.
+   */
   *#scrubAll(): Task<void> {
     const { platform } = this.#dependencies;
     const { directory, live } = this.store;

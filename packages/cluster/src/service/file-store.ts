@@ -7,10 +7,10 @@ import { type ByteRange, withRange } from '../files/byte-ranges.ts';
 import { FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '../files/file-blocks.ts';
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
-/** This much of one file is worth a system call. */
+/** The buffer of a file is written when it would exceed this length, which is enough to justify a system call. */
 const WRITE_LENGTH = 64 * 1024;
 const SMALLEST_BUFFER_LENGTH = 1024;
-/** The limit for all buffers together. Only a disk that takes no writes lets them grow beyond it. */
+/** The limit for all buffers together. They grow beyond it only while writes to the disk fail. */
 const BUFFERS_LENGTH = 16 * 1024 * 1024;
 const MAX_OPEN_COUNT = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -21,16 +21,16 @@ export class StoredFile implements ListedFile {
   readonly name: string;
   readonly nameHash: number;
   checksum = 0;
-  /** It is replaced, never changed. */
+  /** The ranges that the service has given up as lost. The array is replaced, never changed in place. */
   givenUp: readonly ByteRange[] = [];
-  /** The blocks that the operating system has, and their checksum. */
+  /** The length and the checksum of the blocks that have been written to the operating system. */
   writtenLength = 0;
   writtenChecksum = 0;
   syncedLength = 0;
   /** Holds the bytes after `writtenLength`. */
   buffer = NO_BYTES;
   bufferedLength = 0;
-  /** Whether it has left the disk, or another file has its name. */
+  /** Whether this file was removed from the disk, or was replaced by a new file with the same name. */
   isDiscarded = false;
 
   constructor(name: string) {
@@ -42,7 +42,7 @@ export class StoredFile implements ListedFile {
     return this.writtenLength + this.bufferedLength;
   }
 
-  /** The part that the disk should have by now. */
+  /** Describes the part of the file that has been written, and so should be on the disk. */
   get written(): ListedFile {
     return { name: this.name, length: this.writtenLength, checksum: this.writtenChecksum, givenUp: this.givenUp };
   }
@@ -59,24 +59,28 @@ export class FileStore {
   readonly directory: string;
   /** The replicated files, in the order of their creation. */
   readonly live = new Map<string, StoredFile>();
-  /** The files with a buffer, in the order in which they got it. */
+  /** The files that have a buffer, in the order in which their buffers were allocated. */
   readonly buffered = new Set<StoredFile>();
-  /** The files that have written bytes that no sync has begun to cover, oldest first. */
+  /** The files with written bytes for which no sync has been started yet, oldest first. */
   readonly unsynced = new Set<StoredFile>();
-  /** The files that are deleted but may be on the disk, and the log position from which no snapshot names them. */
+  /**
+   * The files that are deleted but may still be on the disk. Each has the log position from which no snapshot lists it.
+   */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
-  /** The files of which a write has found that the disk has lost a part. The owner takes them out. */
+  /** The files in which a write has discovered that the disk has lost data. `OnlineFileRepair` empties this set. */
   readonly unverifiedFiles = new Set<StoredFile>();
-  /** Stays false for a service without files, which then pays nothing for them. */
+  /**
+   * Whether the service has used files. It stays false for a service without files, which so avoids all their overhead.
+   */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
   hasNewNames = false;
   /** Whether the name of the directory itself may not be durable. */
   hasNewDirectory = true;
-  /** The last write, if it has failed. Until the owner clears this, `append` only buffers. */
+  /** Set if the last write has failed. Until the `FileKeeper` clears this field, `append` only buffers. */
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
   readonly #files: Files;
-  /** The file that was used last comes last. */
+  /** The open descriptors, ordered from least to most recently used. */
   readonly #open = new Map<StoredFile, OpenFile>();
   #buffersLength = 0;
 
@@ -94,7 +98,11 @@ export class FileStore {
     return this.live.get(name);
   }
 
-  /** @param length of the block with its header. @returns its checksum. */
+  /**
+   * Appends one block to a file.
+   * @param length the length of the block, including its header.
+   * @returns the checksum of the block.
+   */
   append(name: string, parts: readonly Uint8Array[], length: number): number {
     const file = this.live.get(name) ?? this.#create(name);
     if (file.bufferedLength + length > WRITE_LENGTH && this.failure === undefined) {
@@ -128,12 +136,16 @@ export class FileStore {
     const file = this.live.get(name);
     if (file !== undefined) {
       this.live.delete(name);
-      // Its buffer is still written, because a snapshot that is being taken, here or on a standby, may name it.
+      // The file's buffer is still written to the disk, because a snapshot in progress, here or on a standby, may list
+      // the file.
       this.deleted.set(name, { logPosition, file });
     }
   }
 
-  /** The range must be within the file. @returns unverified bytes, with zeros for what the disk does not deliver. */
+  /**
+   * Reads a range, which must be within the file.
+   * @returns unverified bytes, with zeros where the disk could not be read.
+   */
   read(name: string, position: number, length: number): Uint8Array {
     const file = this.live.get(name) as StoredFile;
     const bytes = new Uint8Array(length);
@@ -143,7 +155,8 @@ export class FileStore {
         readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskBytes));
       }
     } catch {
-      // The zeros count as damage. Its repair reads the file again, and reports the error.
+      // The error is ignored here, because the zeros are detected as damage. The repair then reads the file again, and
+      // reports the error.
     }
     if (diskBytes < length) {
       const start = position + diskBytes - file.writtenLength;
@@ -192,9 +205,11 @@ export class FileStore {
   }
 
   /**
-   * A file that somebody has cut or removed goes on at its position, after a hole.
+   * Opens a file for writing. If the file was truncated or removed from outside, it is marked for verification, and
+   * writing continues at the expected position, after a hole.
    *
-   * @returns a descriptor that is valid until the next call of the store. @throws Error if the disk fails.
+   * @returns a descriptor that is valid until the next call of the store.
+   * @throws Error if the disk fails.
    */
   openedForWriting(file: StoredFile): OpenFile {
     let open = this.#opened(file, true);
@@ -209,7 +224,9 @@ export class FileStore {
     return open;
   }
 
-  /** Drops the buffers. The log has their contents. */
+  /**
+   * Closes all files without writing their buffers. Nothing is lost, because a replay of the log restores those bytes.
+   */
   close(): void {
     for (const file of this.#open.keys()) {
       this.release(file);
@@ -217,7 +234,8 @@ export class FileStore {
   }
 
   #create(name: string): StoredFile {
-    // A replay creates the files again that an earlier run has created after the snapshot.
+    // The name may belong to a deleted file, because a replay re-creates the files that an earlier run created after
+    // the snapshot.
     const { file: earlier } = this.deleted.get(name) ?? {};
     if (earlier !== undefined) {
       this.#discard(earlier);
@@ -261,7 +279,10 @@ export class FileStore {
     return file.bufferedLength === 0;
   }
 
-  /** Writes all up to the end of the last block. After a failure it can be repeated, because it names its position. */
+  /**
+   * Writes all bytes up to the end of the last block. It writes at an explicit position, so it is safe to repeat after
+   * a failure.
+   */
   #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
     let position = file.writtenLength;
     try {
@@ -304,7 +325,7 @@ export class FileStore {
     this.release(file);
   }
 
-  /** Closes its descriptor, so that the next use finds what has its name by then. */
+  /** Closes the descriptor of a file, so that the next use opens whichever file has that name by then. */
   release(file: StoredFile): void {
     const open = this.#open.get(file);
     this.#open.delete(file);
@@ -317,7 +338,10 @@ export class FileStore {
   }
 }
 
-/** The header and the parts of a long block. The last part is usually the long one, and is not copied. */
+/**
+ * Joins the header and the parts of a long block into at most two writes. The last part is usually the long one, so it
+ * is not copied.
+ */
 function inFewWrites(parts: readonly Uint8Array[]): Uint8Array[] {
   return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];
 }

@@ -8,11 +8,14 @@ export async function importService(specifier: string): Promise<Readonly<Record<
     return importByName(specifier);
   }
   const { createJiti } = await importByName<typeof import('jiti')>('jiti');
-  // A cache in the directory for temporary files would let other users of the machine plant code.
+  // The cache is off, because it would be in the temporary directory, where other users of the machine could plant
+  // code.
   return createJiti(specifier, { fsCache: false }).import(specifier);
 }
 
-/** Bundlers leave this import to Node. So the compiler stays out of bundles. */
+/**
+ * Imports a module at run time. Bundlers leave this import to Node, so the TypeScript compiler stays out of bundles.
+ */
 function importByName<Module>(name: string): Promise<Module> {
   return import(/* webpackIgnore: true */ name);
 }

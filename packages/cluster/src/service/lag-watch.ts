@@ -5,14 +5,19 @@ import type { Readiness } from '../status/readiness.ts';
 const SUBJECT = 'lag';
 const LAG_CHECK_INTERVAL_NS = 100_000_000;
 const FAR_BEHIND_SECONDS = 3;
-/** It is lower, so that readiness does not flap. */
+/**
+ * The member becomes ready again below this lag. It is lower than `FAR_BEHIND_SECONDS`, so that readiness does not
+ * flap.
+ */
 const CAUGHT_UP_NS = 1e9;
 
 export class LagWatch {
   /** The time from which the next `check` is due. */
   checkAtNs = 0;
   readonly #readiness: Readiness;
-  /** A position that was committed at that time, and that the service has not reached. */
+  /**
+   * The commit position at the time `#markNs`. Until the service reaches this position, its lag counts from that time.
+   */
   #markPosition = 0;
   #markNs = 0;
 

@@ -61,7 +61,7 @@ export interface LogEntriesDependencies {
 }
 
 export class LogEntries {
-  /** Set by an entry. The caller must take the snapshot before it reads the next entry. */
+  /** Set when a log entry asks for a snapshot. The caller must take the snapshot before it reads the next entry. */
   snapshotRequest: SnapshotRequest | undefined;
   readonly versions: VersionWatch;
   readonly #dependencies: LogEntriesDependencies;
@@ -196,13 +196,17 @@ export class LogEntries {
   }
 }
 
-/** A slow service must return to its duty cycle between entries, or the media driver times its client out. */
+/**
+ * The time limit of one poll of the log. A slow service must return to its duty cycle between entries, or the media
+ * driver times out the service's Aeron client.
+ */
 export const LONGEST_POLL_NS = 10_000_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
   /**
-   * All images share one assembler. The next image begins at the commit position, which may lie between two fragments.
+   * All images share one assembler, because an entry can span two images. The next image begins at the commit position,
+   * which may lie between two fragments of an entry.
    */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
@@ -229,7 +233,9 @@ export class LogReader {
       try {
         entries.handle(buffer, offset, length, header);
       } catch (error) {
-        this.#failure = { error }; // the image would give it to the error handler of the Aeron client
+        // Keep the error for `poll`. If it were thrown, the image would pass it to the error handler of the Aeron
+        // client.
+        this.#failure = { error };
         return ControlledAction.BREAK;
       }
       const nowNs = clock.nanoTime();
@@ -241,8 +247,10 @@ export class LogReader {
   }
 
   /**
+   * Applies a batch of entries, up to `limitPosition`.
+   *
    * @returns the number of fragments read.
-   * @throws AgentTerminationError if an entry fails: no later one may be applied.
+   * @throws AgentTerminationError if an entry fails, because no later entry may be applied then.
    */
   poll(image: Image, limitPosition: number): number {
     this.#meter.startNs = this.#clock.nanoTime();
@@ -258,12 +266,16 @@ export class LogReader {
   }
 }
 
-// A service that applies entries logged under another version can change past results. So it refuses them, or warns.
+// A service that applies entries which were logged under another version can change past results. So `VersionWatch`
+// refuses such entries, or warns about them.
 
 const SUBJECT = 'version';
 const UPGRADE_ADVICE =
   'go back to the version of the log, end the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
-/** A rolling restart must not go on before the other members could vote on the results. */
+/**
+ * A member is not ready for this long after it has begun to apply entries of another version. That holds up a rolling
+ * restart until the other members have had time to vote on the results.
+ */
 const VOTE_DURATION_NS = 2e9;
 
 class VersionWatch {
@@ -292,7 +304,10 @@ class VersionWatch {
     }
   }
 
-  /** Call it before an entry reaches the service. @throws AgentTerminationError if the entry is for other rules. */
+  /**
+   * Checks the version of the log. Call it before an entry reaches the service.
+   * @throws AgentTerminationError if versions are strict, and the entry was logged under another minor version.
+   */
   check(logPosition: number): void {
     const { appVersion } = this.#rule;
     if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {

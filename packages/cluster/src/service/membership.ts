@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Only the leader's `cluster.offer` reaches the log. So a follower connects as a client to send a message of its own.
+ * Tells a service how to connect to its own cluster as a client. A service on a follower needs that to send a message
+ * of its own, because only the leader's `cluster.offer` reaches the log.
  */
 import { AeronError, ConfigurationError } from '@aeron/core';
 import { resolveSettings } from '@aeron/core/internal';
@@ -24,11 +25,11 @@ export interface Membership {
 }
 
 /**
- * The membership as this member knows it now, so the replicated state must not depend on it. Beside a Java consensus
- * module it comes from the properties of the container.
+ * Returns the membership as this member knows it now. That is local knowledge, so the replicated state must not depend
+ * on it. With a Java consensus module, the membership comes from the properties of the container.
  *
- * @throws ConfigurationError if those lack the members, or the id of this one; AeronError CLUSTER_CALL_NOT_ALLOWED
- * before the service has joined the log, as in `onStart`.
+ * @throws ConfigurationError if those properties lack the list of members, or the id of this member; AeronError
+ * CLUSTER_CALL_NOT_ALLOWED before the service has joined the log, as in `onStart`.
  */
 export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluster): Membership {
   if (greeted === undefined) {

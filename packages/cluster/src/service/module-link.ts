@@ -23,7 +23,7 @@ import { copyOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 
-/** Holds every request. The longest one has the costs of 256 sessions. */
+/** The buffer length that is enough for any request. The longest request is a cost report for 256 sessions. */
 const REQUEST_LENGTH = 8192;
 const TIMER_EVENTS_PER_POSITION = 64;
 
@@ -38,7 +38,7 @@ export class ModuleLink {
   readonly hold = new AnswerHold();
   /** Whether the module accepts the messages that Java Aeron lacks. See ADR 85. */
   hasExtendedProtocol = false;
-  /** A longer message could never be appended, and would block each leader. */
+  /** The longest message that the log takes. A longer message could never be appended, and would block every leader. */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;
   readonly #publication: Publication;
@@ -100,10 +100,10 @@ export class ModuleLink {
   }
 
   /**
-   * Acknowledges a position.
+   * Acknowledges a log position to the consensus module.
    *
-   * @param relevantId recording of a snapshot, client id of a service that has started, -1 for a failure and for
-   * everything else.
+   * @param relevantId the recording id after a snapshot, or the Aeron client id after the service has started. It is -1
+   * for a failure, and in all other cases.
    */
   acknowledge(logPosition: number, timestamp: number, relevantId = -1): void {
     const fields = { logPosition, timestamp, ackId: this.#nextAckId++, relevantId, serviceId: this.#serviceId };
@@ -126,7 +126,10 @@ export class ModuleLink {
     }
   }
 
-  /** The module remembers each TimerEvent until it knows that the services have reached it. */
+  /**
+   * Reports the service's position after every 64 TimerEvents. The module remembers each TimerEvent until it knows that
+   * the services have reached it, so these reports let it forget old events.
+   */
   onTimerEvent(logPosition: number): void {
     if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
       this.postPosition(logPosition);

@@ -33,7 +33,7 @@ export class ModuleRequests {
   readonly #clock: Clock;
   readonly #meter: CostMeter;
   #isAttached = false;
-  /** The end of this poll. It is set by the first query, so that other polls don't read the clock. */
+  /** The deadline of the current poll. The first query sets it, so that polls without queries don't read the clock. */
   #endNs: number | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -67,7 +67,8 @@ export class ModuleRequests {
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {
-          // The consensus module counts one acknowledgement for each request.
+          // The new request replaces an unfinished one. Acknowledge the old request, because the consensus module
+          // expects one acknowledgement for each request.
           link.acknowledge(this.join.logPosition, state.time);
         }
         this.join = request.toObject();
@@ -104,7 +105,10 @@ export class ModuleRequests {
     });
   }
 
-  /** A module sends no request before the service has started, so all earlier requests come from a previous module. */
+  /**
+   * Drops all pending requests, and accepts requests from now on. A module sends no request before the service has
+   * started, so the pending requests must come from a previous module.
+   */
   attach(): void {
     while (this.poll() > 0) {
       // dropped

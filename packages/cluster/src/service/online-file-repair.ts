@@ -40,10 +40,15 @@ import type { ModuleLink } from './module-link.ts';
 import type { DamageListener, FileDamage } from './service-files.ts';
 import type { ServiceTap } from './service-tap.ts';
 
-/** Readers wait for at most this long before they learn of damage. */
+/**
+ * Damage counts as being repaired for at most this long. Readers wait during that time, and then learn of the damage.
+ */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const SHORTEST_PAUSE_NS = 1.5e9;
-/** The retention of the other members waits for 5 s after each read, so this must be well above that. */
+/**
+ * The longest pause between two attempts. Each read postpones the retention of the other members by 5 s. So the pause
+ * must be well above 5 s, to let their retention run.
+ */
 const LONGEST_PAUSE_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
 
@@ -64,22 +69,27 @@ class UnverifiedFile {
   readonly file: StoredFile;
   /** Whether there may be more damage than `damaged` has. */
   needsCheck = true;
-  /** Only others have met the damage. They must not restart this member, so it does not ask its log yet. */
+  /**
+   * Whether only another member or a backup has met the damage. Their reports must not restart this member, so it does
+   * not yet ask whether its log can rewrite the file.
+   */
   isOnlyReported = false;
-  /** What scans have found since the last check began. */
+  /** The damaged ranges that scans have found since the last check began. */
   scanned = NO_RANGES;
   damaged: readonly Stretch[] = [];
-  /** What an attempt has left, and what the members have answered. */
+  /** The ranges that the last attempt could not repair, and the answers of the other members to that attempt. */
   tried = NO_RANGES;
   answers = '';
   mayHaveCopy = true;
-  /** The answers of an attempt that is running are too old. */
+  /** Set when the answers to the running attempt are out of date, so that another attempt follows at once. */
   mustAskAgain = false;
-  /** What the start of the member has left. Another start would not help. */
+  /** The ranges that the member could not repair when it started. Another restart would not repair them either. */
   loaded = NO_RANGES;
-  /** The log can't write anything again that lies before this position. */
+  /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
-  /** Set while the consensus module is asked about the damage that ends here. */
+  /**
+   * The end of the damage that the consensus module was asked to rewrite from the log. Set until the module answers.
+   */
   askedEnd: number | undefined;
   problem = 'blocks are not intact';
   reported = NO_RANGES;
@@ -94,7 +104,7 @@ class UnverifiedFile {
 }
 
 export class OnlineFileRepair implements DamageListener {
-  /** Those of the other members. The consensus module names them. */
+  /** The archives of the other members, as the consensus module has listed them. */
   archives: readonly MemberArchive[] = [];
   /** When the next round begins. */
   dueNs = Number.POSITIVE_INFINITY;
@@ -112,7 +122,8 @@ export class OnlineFileRepair implements DamageListener {
 
   damageAt(name: string, position: number): FileDamage | undefined {
     const unverified = this.#unverifiedFiles.get(name);
-    // A caller sees damage that touches as one stretch, and may give up all of it. So the answer is about all of it.
+    // Adjacent damaged ranges are merged, because a caller sees them as one stretch, and may give up the whole stretch.
+    // So the answer must be about the whole stretch.
     const stretch =
       unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(withRange, unverified.damaged), position);
     if (
@@ -149,7 +160,7 @@ export class OnlineFileRepair implements DamageListener {
       if (bytes === undefined) {
         this.onFound(name, [{ from, to }]);
       } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
-        this.#retryNow(known); // an operator has repaired it
+        this.#retryNow(known); // the block is intact again, so an operator has repaired it
       }
     }
   }
@@ -167,13 +178,13 @@ export class OnlineFileRepair implements DamageListener {
     }
   }
 
-  /** Verifies a file of which another member or a backup says that it is damaged. */
+  /** Schedules the verification of a file that another member or a backup has reported as damaged. */
   onReported(name: string): void {
     const isNew = !this.#unverifiedFiles.has(name);
     this.#scheduleCheck(name).isOnlyReported ||= isNew;
   }
 
-  /** Takes what the start of the member could not repair. */
+  /** Takes over a damaged file that the member could not repair when it started. */
   onLoaded({ file, damaged, problem }: IncompleteFile): void {
     const info = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
@@ -237,7 +248,7 @@ export class OnlineFileRepair implements DamageListener {
       }
       store.unverifiedFiles.clear();
     }
-    // Our consensus module names the other members before the service joins the log.
+    // Wait until the other members are known. Our consensus module lists them before the service joins the log.
     if (nowNs >= this.dueNs && (state.members !== undefined || state.memberId >= 0)) {
       this.#round ??= this.#runRound(nowNs);
     }
@@ -271,7 +282,7 @@ export class OnlineFileRepair implements DamageListener {
     return this.#dependencies.store.live.get(file.name) === file;
   }
 
-  /** Makes one attempt for each file that is due. Those for which readers wait come first. */
+  /** Makes one repair attempt for each file that is due. Files for which readers are waiting come first. */
   *#runRound(startNs: number): Task<void> {
     const { openSource, platform } = this.#dependencies;
     const pool = new SourcePool(platform.clock, this.archives.map(openSource), CONNECT_LIMIT_NS);
@@ -293,7 +304,7 @@ export class OnlineFileRepair implements DamageListener {
     }
   }
 
-  /** A write would bring a deleted file back. */
+  /** Runs the task only as long as the file is not deleted, because a write would bring a deleted file back. */
   *#whileLive(unverified: UnverifiedFile, task: Task<void>): Task<void> {
     while (this.#isLive(unverified)) {
       const step = task.next();
@@ -327,7 +338,7 @@ export class OnlineFileRepair implements DamageListener {
     }
     unverified.damaged = unverified.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
     if (unverified.mustAskAgain) {
-      return; // it is still due
+      return; // the file is still due, so another attempt follows at once
     }
     unverified.tried = unverified.damaged;
     unverified.retryAtNs = platform.clock.nanoTime() + unverified.pauseNs;
@@ -339,7 +350,7 @@ export class OnlineFileRepair implements DamageListener {
     }
   }
 
-  /** Reads the whole file if there is a new suspicion, and otherwise the known damage. */
+  /** Verifies the whole file if it may have new damage. Otherwise it verifies only the ranges known to be damaged. */
   *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
     const { file, scanned } = unverified;
@@ -366,7 +377,7 @@ export class OnlineFileRepair implements DamageListener {
     if (end === undefined || unverified.askedEnd !== undefined || unverified.isOnlyReported) {
       return;
     }
-    // Without the mark, the next start would not know why it was asked for.
+    // The rewrite needs a restart. Mark the file first, because the mark tells the next start which file to repair.
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
       unverified.askedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
@@ -397,7 +408,7 @@ export class OnlineFileRepair implements DamageListener {
     this.#dependencies.damagedBytes.set(lengthOfRanges(ranges));
   }
 
-  /** @returns whether the disk has taken the mark. */
+  /** Marks a file on the disk, for the next start. @returns whether the mark was written. */
   #mark(name: string, kind: 'unverified' | 'needed'): boolean {
     const { onError, platform, store } = this.#dependencies;
     try {

@@ -27,7 +27,7 @@ export class ServiceCallbacks {
   readonly #tap: ServiceTap;
   readonly #failures: ServiceFailures;
   #current: CallbackName | undefined;
-  /** The steps that are left of the current entry. */
+  /** The remaining steps of the current entry. */
   #rest: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
 
   constructor(dependencies: CallbackDependencies) {
@@ -83,7 +83,9 @@ export class ServiceCallbacks {
     }
   }
 
-  /** Logs a failure of the running callback. Later answers wait until the members have compared it. */
+  /**
+   * Logs a failure of the running callback. Later answers are held back until the members have compared the failure.
+   */
   reportFailure(error: unknown): void {
     if (this.#tap.onFailure()) {
       this.#dependencies.holdAnswers();
@@ -91,13 +93,19 @@ export class ServiceCallbacks {
     this.#failures.report(this.#current ?? 'a callback of the event loop', error);
   }
 
-  /** Like `attempt`, for an entry without a payload. @param id of its session, timer or term. */
+  /**
+   * Like `attempt`, for an entry without a payload.
+   * @param id the id of the entry's session, timer or leadership term.
+   */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#tap.onEntry(name, id);
     this.applyTapped(name, call);
   }
 
-  /** Applies an entry that the tap has seen. @param onSkipped is called instead if the operator has it skipped. */
+  /**
+   * Applies an entry that was already passed to the `ServiceTap`.
+   * @param onSkipped is called in place of `call` if the operator has listed the entry to be skipped.
+   */
   applyTapped(name: CallbackName, call: () => unknown, onSkipped?: () => void): void {
     const { progress, state } = this.#dependencies;
     if (progress.begin(state.logPosition)) {
@@ -111,7 +119,11 @@ export class ServiceCallbacks {
     this.#endEntry();
   }
 
-  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless a callback for an entry runs, and has no further steps yet. */
+  /**
+   * Registers further steps of the current entry.
+   * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a callback for a log entry, or if the entry already has further
+   * steps.
+   */
   continueEntry(steps: Iterator<unknown>): void {
     this.requireEntry('continueEntry');
     if (this.#rest !== undefined) {

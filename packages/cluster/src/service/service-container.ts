@@ -23,8 +23,8 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   /** Every setting as resolved. */
   readonly config: ContainerConfig;
   /**
-   * Settles when the service has ended: resolves after `close` and when the cluster or the consensus module ends the
-   * member, rejects with the error of the service if that has failed. Needs no handler.
+   * Settles when the service has ended. It resolves after `close`, and when the cluster or the consensus module ends
+   * the member. It rejects with the service's error if the service has failed. The promise needs no rejection handler.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
@@ -36,11 +36,12 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   }
 
   /**
-   * Launches a service. It starts as soon as the consensus module of the member runs, and may be launched before it.
+   * Launches a service. The service starts as soon as the member's consensus module runs, and may be launched before
+   * that module.
    *
    * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
-   * another process runs the service; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel;
-   * or what the file system reports.
+   * another process runs the service; DRIVER_TIMEOUT without a media driver; REGISTRATION when the driver refuses a
+   * channel; or an error of the file system.
    */
   static async launch(options: ContainerOptions): Promise<ClusteredServiceContainer> {
     const plan = await planContainer(options);

@@ -43,6 +43,6 @@ export interface ServiceDependencies {
   readonly pauses: Pauses;
   readonly snapshotTracker: DutyCycleTracker;
   readonly onError: ErrorHandler;
-  /** Tells tools which member the service belongs to. */
+  /** Writes the member id to the mark file, so that tools can tell which member the service belongs to. */
   readonly onMember: (memberId: number) => void;
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Logs and counts what a service throws. A client can cause that with each message, so only some errors are logged. */
+/**
+ * Logs and counts the errors that a service throws. A client can cause an error with each message, so only a limited
+ * number per second is logged.
+ */
 
 import type { Counter } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
@@ -26,7 +29,10 @@ export class ServiceFailures {
     this.#targets = targets;
   }
 
-  /** @param cause any value, even one that has no text. */
+  /**
+   * Returns the text for a failure.
+   * @param cause the thrown value. It can be anything, even a value that can't be printed.
+   */
   describe(place: string, cause: unknown): string {
     const shown = printed(() => String(cause instanceof Error ? cause.message : cause)).slice(0, LONGEST_TEXT);
     return `service ${this.#targets.serviceId} has failed in ${place}: ${shown}`;
@@ -47,7 +53,10 @@ export class ServiceFailures {
   }
 }
 
-/** A chain of causes becomes text. It may hold values that can't be printed, or sent to another thread. */
+/**
+ * Replaces the chain of causes of an error by its text. The chain may hold values that can't be printed, or can't be
+ * sent to another thread.
+ */
 function plainError(thrown: unknown): Error | undefined {
   if (!(thrown instanceof Error) || typeof thrown.message !== 'string') {
     return undefined;
@@ -72,13 +81,16 @@ function printed(print: () => string): string {
 const APPLIED_POSITION = 8176;
 const SKIPPED_POSITION = 8184;
 
-/** The greatest positions of entries that this member has applied to their end, and has skipped, in any run. */
+/**
+ * Two log positions from all runs of this member: the highest of a fully applied entry, and the highest of a skipped
+ * entry.
+ */
 export interface PastEntries {
   readonly appliedPosition: number;
   readonly skippedPosition: number;
 }
 
-/** Reads the mark file of the last run, before the claim clears it. */
+/** Reads the positions from the mark file of the last run. Call it before this run claims the file, which clears it. */
 export function readPastEntries(markFile: AtomicBuffer): PastEntries {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
   return { appliedPosition: read(APPLIED_POSITION), skippedPosition: read(SKIPPED_POSITION) };
@@ -106,8 +118,11 @@ export class EntryProgress {
   }
 
   /**
-   * @returns false for an entry that is to be skipped.
-   * @throws AgentTerminationError if this member has applied such an entry before, because clients may have its answer.
+   * Notes that the service begins an entry.
+   *
+   * @returns false if the entry is to be skipped.
+   * @throws AgentTerminationError if the entry is to be skipped but this member has applied it before, because clients
+   * may have its answer.
    */
   begin(logPosition: number): boolean {
     const { entry, markFile, skipPositions } = this.#dependencies;

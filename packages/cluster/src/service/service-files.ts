@@ -9,9 +9,15 @@ import type { FileStore } from './file-store.ts';
 
 /** What this member knows about a damaged place of a file. */
 export interface FileDamage {
-  /** True until the other members and this member's log were tried once, but for at most 5 seconds. */
+  /**
+   * True during the first repair attempt, which tries the other members and this member's log. It is true for at most 5
+   * seconds.
+   */
   readonly isRepairing: boolean;
-  /** Whether a member may still have a copy, because the search has not ended or has not reached all of them. */
+  /**
+   * Whether another member may still have an intact copy, because the search has not ended, or has not reached all
+   * members.
+   */
   readonly mayHaveCopy: boolean;
   /** What is wrong, what each member has answered, and who could not be reached. */
   readonly problem: string;
@@ -20,13 +26,13 @@ export interface FileDamage {
 /** @internal */
 export interface DamageListener {
   damageAt(name: string, position: number): FileDamage | undefined;
-  /** The ranges whose blocks look intact, but are known to be of another incarnation. */
+  /** The ranges whose blocks look intact, but are known to come from another incarnation of the cluster. */
   foreignRanges(name: string): readonly ByteRange[];
-  /** Gets what a scan has found outside the given-up ranges. */
+  /** Receives the blocks that a scan has read, except those in given-up ranges. */
   onScanned(name: string, blocks: readonly FileBlock[]): void;
   askAgain(name: string): void;
   onGivenUp(name: string): void;
-  /** The service can't go on without this block. */
+  /** Ends this run of the service, because the service needs a block that is damaged. */
   onNeeded(name: string, position: number): never;
 }
 
@@ -84,8 +90,8 @@ export class ServiceFiles {
   }
 
   /**
-   * Deletes a file. No error if there is none. Never use its name again: the file stays on the disk for as long as a
-   * kept snapshot or a running copy needs it.
+   * Deletes a file, and does nothing if there is no such file. Never reuse the name: the file stays on the disk for as
+   * long as a retained snapshot or a copy in progress needs it.
    *
    * @throws as `append`.
    */
@@ -133,12 +139,13 @@ export class ServiceFiles {
 
   /**
    * Reads the blocks of a range in one go. The result covers the range without holes. Damage does not stop the member:
-   * its stretch has no bytes, and a repair begins. A given-up stretch is an item of its own, also without bytes.
+   * a damaged stretch is returned as an item without bytes, and a repair begins. A given-up stretch is an item of its
+   * own, also without bytes.
    *
    * **The result differs between the members, so it must never decide replicated state.**
    *
-   * @param from where a block begins.
-   * @param to where a block ends.
+   * @param from the position at which the first block begins.
+   * @param to the position at which the last block ends.
    * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within it.
    */
   scan(name: string, from: number, to: number): FileBlock[] {
@@ -169,8 +176,8 @@ export class ServiceFiles {
   }
 
   /**
-   * Accepts the loss of whole blocks on all members. Nobody verifies, repairs, reports or needs them again. The bytes
-   * on the disk stay as they are.
+   * Accepts the loss of whole blocks, on all members. From then on, no member verifies, repairs, reports or needs these
+   * blocks. The bytes on the disk stay as they are.
    *
    * @throws as `append`.
    */
@@ -188,7 +195,10 @@ export class ServiceFiles {
     return new FileWindow(name, from, this.#dependencies.store.read(name, from, to - from));
   }
 
-  /** A wrong position is a fault of the service, and no repair would help. */
+  /**
+   * Whether the position lies inside a block, rather than at its start. Reading there is a bug in the service and not
+   * damage, so no repair would help.
+   */
   #isWithinBlock(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;
     function* read(from: number, length: number) {
@@ -220,7 +230,7 @@ function checksumAt(file: ListedFile, position: number): number | undefined {
   return position === file.length ? file.checksum : undefined;
 }
 
-/** The blocks of a range, with an item without bytes for each of the skipped ranges. */
+/** Returns the blocks of a range. Each skipped range within it becomes one item without bytes. */
 function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: ByteRange) => FileBlock[]): FileBlock[] {
   if (skipped.length === 0) {
     return split(range);

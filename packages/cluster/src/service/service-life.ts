@@ -33,7 +33,7 @@ import { loadSnapshot, ServiceSnapshots } from './service-snapshots.ts';
 
 const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;
-/** After this time without the log, the subscription is added again. */
+/** If the image of the log has not arrived after this time, the subscription is added again. */
 const IMAGE_TIMEOUT_NS = 10e9;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -48,7 +48,7 @@ export class ServiceLife {
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
   commitPosition: GuardedCounter | undefined;
-  /** Whether committed entries were unread after the last poll. The service polls for those. */
+  /** Whether the last poll has left committed entries unread. While that is so, the service keeps polling. */
   isBehind = false;
   /** Whether `onStart` has succeeded. */
   hasStarted = false;
@@ -65,11 +65,12 @@ export class ServiceLife {
     this.snapshots = new ServiceSnapshots(dependencies);
   }
 
-  /** @throws AgentTerminationError at the end. */
+  /** Runs the whole life cycle of the service. @throws AgentTerminationError when the service ends. */
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
-    // Only a module that starts has the first counter. The second one outlives its module until the driver's next tick.
+    // Wait for the recovery counter first, because only a starting module has one. A commit position counter could
+    // belong to a module that has ended, because it stays until the driver's next tick.
     const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
@@ -111,7 +112,8 @@ export class ServiceLife {
       failure = toError(error);
     }
     if (this.#dependencies.tap.termination !== undefined) {
-      throw this.#dependencies.tap.termination; // the module would end for good if it heard of a failure
+      // No failure is acknowledged here, because that would make the consensus module end permanently.
+      throw this.#dependencies.tap.termination;
     }
     link.postPosition(logPosition);
     const { service } = this.#dependencies;
@@ -161,7 +163,11 @@ export class ServiceLife {
     }
   }
 
-  /** @returns undefined if the log can't be joined now, or the module has asked for another one meanwhile. */
+  /**
+   * Joins the log of a request.
+   * @returns undefined if the log can't be joined now, or if the module has meanwhile asked the service to join another
+   * log.
+   */
   *#join(request: JoinRequest): Task<JoinedLog | undefined> {
     const { aeron, clock, config, requests, onError } = this.#dependencies;
     const isOld = (): boolean => requests.join !== request;
@@ -207,7 +213,8 @@ export class ServiceLife {
     const { state, aeron, archiveConfig } = this.#dependencies;
     const details = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
-      // Only the module's subscription holds the position. A new election closes it, and another request follows.
+      // The log has moved past the requested position, because the module's subscription no longer holds it there. A
+      // new election has closed that subscription, and another join request will follow.
       throw new AeronError('CLUSTER', `the consensus module has left this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
@@ -271,7 +278,8 @@ export class ServiceLife {
   /** Reads the log until it has ended, or up to where the next one begins. */
   *#read({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
-    image.dataWatch.close(); // an entry is of no use before it is committed
+    // New data need not wake the service, because an entry is of no use before it is committed.
+    image.dataWatch.close();
     try {
       for (;;) {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
@@ -282,7 +290,8 @@ export class ServiceLife {
         }
         yield 'READ_LOG';
       }
-      state.logPosition = Math.max(state.logPosition, image.position); // the position is after padding
+      // the image's position also covers trailing padding
+      state.logPosition = Math.max(state.logPosition, image.position);
     } finally {
       image.subscription.close();
     }
@@ -295,7 +304,7 @@ export class ServiceLife {
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;
     }
-    // The local archive has the entries that a lost leader no longer sends.
+    // Stop waiting for committed entries that a lost leader no longer sends. The local archive has them.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
     return (
       this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0
@@ -306,7 +315,7 @@ export class ServiceLife {
   *#readSome(image: Image, endPosition: number): Task<number> {
     const { reader, entries, files, link, callbacks, clock, meter } = this.#dependencies;
     if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
-      return 1; // there is more, but not now
+      return 1; // there is more to read, but it must wait
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
     const fragments = reader.poll(image, limitPosition);
@@ -329,7 +338,10 @@ export class ServiceLife {
     return fragments;
   }
 
-  /** Carries out the consensus module's request for a position, once the service has reached it. */
+  /**
+   * Carries out the consensus module's requests to acknowledge or to terminate at a position, once the service has
+   * reached that position.
+   */
   *#serveRequests(): Task<void> {
     const { requests, state, link } = this.#dependencies;
     const { termination, ackPosition } = requests;

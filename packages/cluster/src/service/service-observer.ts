@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sees what goes into a service and what comes out of it. All of that must be the same on all members. */
+/** An observer sees the inputs and outputs of a service. All of them must be the same on all members. */
 
-/** The calls by which a service acts, and the failure of a callback. */
+/** The kinds of output of a service: the calls with which it acts, and `throw` for a callback that has failed. */
 export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'digest' | 'throw';
 
 /** An entry of the log, as the service gets it. */
@@ -16,10 +16,10 @@ export interface ObservedEntry {
 }
 
 export interface ServiceObserver {
-  /** @param logPosition of the snapshot that the service loads; 0 without one. */
+  /** @param logPosition the position of the snapshot that the service loads; 0 if there is no snapshot. */
   onStart(logPosition: number): void;
   onEntry(entry: ObservedEntry): void;
-  /** @param id of the session or timer; -1 for `offer`. */
+  /** @param id the id of the session or timer; -1 for `offer`. */
   onOutput(kind: OutputKind, id: number | bigint, payload: Uint8Array): void;
   onEntryEnd(): void;
   onSnapshotBegin(): void;

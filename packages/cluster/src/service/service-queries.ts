@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives queries and requests for validation to the service. They are not log entries, so they can't act on the cluster,
- * and no digest has their answers.
+ * Passes queries and validation requests to the service. They are not log entries, so the service can't act on the
+ * cluster while it handles them, and no digest covers their answers.
  */
 import {
   type SessionQueryFlyweight,
@@ -14,9 +14,9 @@ import type { LogEntriesDependencies } from './log-entries.ts';
 export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
 
 /**
- * The position of a query is committed, so a leading service reaches it without another message of the module. Each
- * method returns false if it has to wait for that. On any other member it drops the query, and the client repeats it
- * with the next leader.
+ * Each query carries a log position that the service must reach before it answers. On the leader, each method returns
+ * false while the service has to wait. The position is committed, so the service reaches it without another message
+ * from the module. Any other member drops the query, and the client repeats it with the next leader.
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;
@@ -67,7 +67,7 @@ export class ServiceQueries {
       const buffer = AtomicBuffer.allocate(length);
       buffer.bytes.set(Buffer.concat(chunks));
       meter.onQuery(session, queryId, length);
-      // After a failure the message is admitted, so that the log decides as without validation.
+      // If `onValidate` throws, the message is admitted. It then goes through the log, as it would without validation.
       const isAdmitted =
         session === undefined ||
         callbacks.attempt('onValidate', () => service.onValidate?.(session, buffer, 0, length, isDiskFull)) !== false;

@@ -45,27 +45,30 @@ import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './sna
 const FAILED = -1;
 /** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
 const REST_FACTOR = 2;
-/** A step also takes long if the thread has lost the processor. That must not slow the snapshot twice. */
+/**
+ * The longest pause after a step. A step also seems long if the thread lost the processor meanwhile, and a long pause
+ * would then delay the snapshot a second time.
+ */
 const LONGEST_REST_NS = 1_000_000;
 
 /** What is left to do after `onTakeSnapshot`. */
 interface Body {
-  /** Undefined if they are not known before the messages are written. */
+  /** The lengths of the messages; undefined if they are not known before the messages are written. */
   readonly lengths: MessageLengths | undefined;
   readonly write: (writer: BodyWriter) => Task<void>;
 }
 
 export class ServiceSnapshots {
-  /** The longest step since it was reset. It can explain a pause. */
+  /** The duration of the longest step since this field was reset. It can explain a pause of the thread. */
   longestStepNs = 0;
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
   #step = '';
-  /** The step of the copy that runs beside the task; empty if there is none. */
+  /** The current step of copying the state, which runs alongside the recording; empty if no copy is running. */
   #copyStep = '';
   #writtenCount = 0;
   #restUntilNs = Number.NEGATIVE_INFINITY;
-  /** Whether the current snapshot was acknowledged. From then on the log goes on. */
+  /** Whether the current snapshot was acknowledged. From then on, the service continues with the log. */
   #isAcknowledged = false;
 
   constructor(dependencies: ServiceDependencies) {
@@ -76,14 +79,14 @@ export class ServiceSnapshots {
     return this.#task !== undefined;
   }
 
-  /** Whether it waits for a promise of the service. */
+  /** Whether the snapshot is waiting for a promise of the service. */
   get needsEventLoop(): boolean {
     return this.#step === 'AWAIT_SERVICE' || this.#copyStep === 'AWAIT_SERVICE';
   }
 
-  /** Ends when the service may handle the next entry. */
+  /** Takes a snapshot. The task ends when the service may handle the next entry. */
   *take(): Task<void> {
-    this.#isAcknowledged = false; // an earlier snapshot stops resting
+    this.#isAcknowledged = false; // This makes an earlier background snapshot stop pausing between its steps.
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
     this.#task = this.#write();
     yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
@@ -122,7 +125,7 @@ export class ServiceSnapshots {
     const { logPosition, time } = state;
     let isInBackground = false;
     const onFrozen = (): void => {
-      // Java Aeron treats an acknowledged snapshot as complete.
+      // Only our own module accepts an early acknowledgement. Java Aeron treats an acknowledged snapshot as complete.
       if (link.hasExtendedProtocol) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
@@ -147,7 +150,8 @@ export class ServiceSnapshots {
   }
 
   /**
-   * Takes the state before it asks anything of the driver or the archive.
+   * Captures the state of the service, and records it. The state is captured before any request to the driver or the
+   * archive.
    *
    * @param onFrozen is called once the snapshot no longer depends on the state of the service.
    * @returns the recording id.
@@ -177,10 +181,11 @@ export class ServiceSnapshots {
       write: (writer) => copy.drain((message) => writer.write(message)),
     });
     try {
-      // A copy that takes several steps is written meanwhile. That frees its memory, and shows the module its progress.
+      // If copying takes several steps, the copied messages are already written in between. That frees their memory,
+      // and shows the module that the snapshot makes progress.
       for (let step = copying.next(); step.done !== true; step = copying.next()) {
         this.#copyStep = step.value;
-        yield recording.next().value as string; // it can't end before the copy
+        yield recording.next().value as string; // the recording can't end before the copy does
       }
       this.#copyStep = '';
       onFrozen();
@@ -192,7 +197,10 @@ export class ServiceSnapshots {
     }
   }
 
-  /** The label of the snapshot, and an entry for each client session and the list of the files, as they are now. */
+  /**
+   * Returns the start of the snapshot, from the current state: its label, an entry for each client session, and the
+   * list of the files.
+   */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, files, sessions, state } = this.#dependencies;
     const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
@@ -214,7 +222,8 @@ export class ServiceSnapshots {
   /** @returns the recording id. */
   *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
     const { aeron, archiveConfig, files } = this.#dependencies;
-    yield 'RELEASE_LOG'; // the module's answer to the acknowledgement goes first
+    // Yield first, so that the module's answer to the acknowledgement is handled before the recording begins.
+    yield 'RELEASE_LOG';
     const writeBody = (writer: SnapshotWriter): Task<void> => body.write(this.#bodyWriter(writer));
     const recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
       writeSnapshot(archive, { ...head, bodyLengths: body.lengths, writeBody }),
@@ -240,13 +249,20 @@ export class ServiceSnapshots {
   }
 }
 
-// Checks and writes what `onTakeSnapshot` returns. A snapshot that lacks the state would lose it at the next start.
+// Checks and writes what `onTakeSnapshot` returns. The check matters, because a snapshot without the state would lose
+// that state at the next start.
 
-/** Messages that are written in a duty cycle. */
+/** The most messages that are written in one duty cycle. */
 const MESSAGES_PER_STEP = 64;
-/** The bytes that are written in a duty cycle. During a background snapshot, log entries wait for that long. */
+/**
+ * The most bytes that are written in one duty cycle. During a background snapshot, log entries wait while these bytes
+ * are written.
+ */
 const LENGTH_PER_STEP = 256 * 1024;
-/** Ends the step earlier if the service is slow to produce them, as it is until V8 has compiled that code. */
+/**
+ * The time limit of a step. It ends the step early if the service produces its messages slowly, as it does until V8 has
+ * compiled that code.
+ */
 const STEP_NS = 500_000;
 
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
@@ -266,12 +282,16 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
   return { longestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
 
-/** @throws AeronError INVALID_ARGUMENT, which does not show the state. */
+/**
+ * Returns the result of `onTakeSnapshot` as a sequence of messages.
+ * @throws AeronError INVALID_ARGUMENT. The error's text does not reveal the state.
+ */
 function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
   if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
     return [contents as MessageBytes];
   }
-  // The entries of a Map would pass for messages in two parts, which nobody could split again.
+  // A Map is refused. Each of its entries would be taken for a message in two parts, and the joined key and value could
+  // not be split again.
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
@@ -329,9 +349,10 @@ class BodyWriter {
   }
 
   /**
-   * Each wait of the task costs a turn of the event loop, which is too much for a single message.
+   * Writes several messages of an async iterator in one go. Each time the task waits for a promise, it costs a turn of
+   * the event loop, which is too expensive to pay for each message.
    *
-   * @returns the first result that is not written.
+   * @returns the first result of the iterator that was not written.
    */
   async #writeSome(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
     const endPosition = this.#publication.position + LENGTH_PER_STEP;
@@ -371,7 +392,7 @@ export interface LoadedSnapshot {
   readonly files: readonly ListedFile[];
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
-  /** Read them before the snapshot is closed. */
+  /** The messages of the service. Read them before the snapshot is closed. */
   readonly messages: SnapshotMessages;
   /** @throws AeronError CLUSTER if the service has left messages unread. */
   checkRead(): void;
@@ -379,9 +400,9 @@ export interface LoadedSnapshot {
 }
 
 /**
- * Reads up to the messages of the service.
+ * Reads a snapshot up to the point where the service's own messages begin.
  *
- * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use.
+ * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if this service can't use the snapshot.
  */
 export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
@@ -432,7 +453,8 @@ async function* messagesOf(
   stopPosition: number,
   read: { position: number },
 ): AsyncGenerator<Message, void> {
-  // The image of a snapshot without a body may be gone by now, and the iterator would wait for another one.
+  // Don't iterate over a snapshot without a body. Its image may be gone by now, and the iterator would wait for another
+  // image.
   const hasBody = read.position < stopPosition;
   for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
     read.position = message.position;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shows what goes into a service and what comes out of it to the divergence check, and to a simulation. */
+/** Passes the inputs and outputs of a service to the divergence check, and to the observer of a simulation. */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
 import { viewOf } from '../protocol/copy-of.ts';
@@ -12,7 +12,9 @@ const EMPTY: Uint8Array = new Uint8Array(0);
 
 export class ServiceTap {
   readonly digests: DigestBuilder | undefined;
-  /** Ends the service, even if that catches it. Nothing may leave the service from then on. */
+  /**
+   * An error that ends the service, even if the service catches it. Once it is set, the service may send nothing more.
+   */
   termination: Error | undefined;
   readonly #state: LogState;
   readonly #observer: ServiceObserver | undefined;
@@ -30,7 +32,10 @@ export class ServiceTap {
     this.#observer?.onStart(logPosition);
   }
 
-  /** Notes that the service has read a local value, by which its answers may differ between the members. */
+  /**
+   * Notes that the service has read a value that is local to this member. Its answers may then differ between the
+   * members.
+   */
   onLocalValue(flag: 'knowsRole' | 'knowsMemberId' | 'knowsLeaderId'): void {
     if (this.digests !== undefined) {
       this.digests[flag] = true;
@@ -45,9 +50,11 @@ export class ServiceTap {
   }
 
   /**
-   * The service acts. What it sends outside an entry is not replicated, so that may differ between members.
+   * Records an output of the service. Outputs outside a log entry are not replicated and may differ between members, so
+   * they are ignored.
    *
-   * @throws AeronError INVALID_ARGUMENT for a bad range. It is checked here, because only the leader goes on to send.
+   * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw alike,
+   * because only the leader goes on to send.
    */
   onOutput(kind: OutputKind, id: number | bigint, bytes = EMPTY, offset = 0, length = bytes.length - offset): void {
     if (this.termination !== undefined) {
@@ -63,7 +70,9 @@ export class ServiceTap {
     }
   }
 
-  /** Reads a claimed message where it was written. */
+  /**
+   * Wraps the writer of a claimed message, so that the message is recorded as an output, in place, after it is written.
+   */
   claimWriter(kind: OutputKind, id: number, length: number, write: ClaimWriter): ClaimWriter {
     return (buffer, offset) => {
       write(buffer, offset);
@@ -77,7 +86,7 @@ export class ServiceTap {
     return this.#isInEntry && this.digests?.onFailure() === true;
   }
 
-  /** What `act` does is not replicated, even within an entry. */
+  /** Runs `act` as if no entry were being handled, so that its outputs do not count as replicated. */
   outsideEntry(act: () => void): void {
     const wasInEntry = this.#isInEntry;
     this.#isInEntry = false;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Copies the messages that a service has returned from `onTakeSnapshot`. A generator reads the live state, and the
- * service may reuse its buffers. So the log waits until the last message is copied, but not until it is stored.
+ * service may reuse its buffers. So the next log entry must wait until the last message is copied. It need not wait
+ * until the messages are stored.
  */
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import { copyOf } from '../protocol/copy-of.ts';
 
 /**
- * The copy may be this far ahead of the archive. With a larger state, the log waits for the archive to store the
- * excess.
+ * The most bytes that are copied but not yet written to the archive. If the state is larger, the next log entry waits
+ * until the archive has stored the excess.
  */
 const MAX_COPY_LENGTH = 64 * 1024 ** 2;
 /** What a message takes in the heap besides its bytes. */
@@ -25,7 +26,7 @@ export type SnapshotSequence = Iterable<SnapshotMessage> | AsyncIterable<Snapsho
 export class SnapshotCopy {
   /** Whether the service has returned its last message. */
   isComplete = false;
-  /** In bytes, of all messages so far. */
+  /** The total length of all messages so far, in bytes. */
   totalLength = 0;
   longestLength = 0;
   readonly #clock: Clock;
@@ -74,9 +75,10 @@ export class SnapshotCopy {
   }
 
   /**
-   * Each wait of the task costs a turn of the event loop, which is too much for a single message.
+   * Copies several messages of an async iterator in one go. Each time the task waits for a promise, it costs a turn of
+   * the event loop, which is too expensive to pay for each message.
    *
-   * @returns true at the end.
+   * @returns true if the iterator has ended.
    */
   async #addSome(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
     for (;;) {

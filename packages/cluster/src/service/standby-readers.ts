@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives the queries of readers to the service of a standby, with the age of its state. See ADR 208.
+ * Passes the queries of readers to the service of a standby, together with the age of the service's state. See ADR 208.
  *
- * A query that has to wait is kept here. In the stream it would hold up the module's request to join the next log.
+ * A query that has to wait is stored here. If it stayed in the stream from the module, it would hold up the module's
+ * request to join the next log.
  */
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/cluster';
 import type { Clock } from '@aeron/core/internal';
@@ -10,16 +11,19 @@ import type { ClientSession } from './client-session.ts';
 import { LONGEST_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
-/** A service that is further behind than this many marks leaves out the newer ones. */
+/** The most marks that are stored. If the service is further behind than that, newer marks are dropped. */
 const MAX_MARK_COUNT = 256;
-/** For the queries of one reader that wait. It allows 64 short ones. */
+/** The limit for the waiting queries of one reader, in bytes. It allows 64 short queries. */
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
-/** When the queries of all readers take this much, a reader that asks keeps only four short ones. */
+/**
+ * When the waiting queries of all readers take this many bytes, a reader that sends another query may keep only four
+ * short queries waiting.
+ */
 const CROWDED_LENGTH = 16 * 1024 * 1024;
 const CROWDED_WAITING_LENGTH = 4 * MIN_QUERY_LENGTH;
 
-/** All that was committed at the time is before the position. */
+/** States that everything that was committed at `timeMs` lies before `logPosition`. */
 interface Mark {
   readonly logPosition: number;
   readonly timeMs: number;
@@ -36,7 +40,7 @@ interface Reader {
   waitingLength: number;
 }
 
-/** `sessions` has only the readers. */
+/** Here `sessions` holds only the sessions of readers. */
 interface ReaderDependencies extends QueryDependencies {
   readonly clock: Clock;
   readonly isRespondingService: boolean;
@@ -50,11 +54,11 @@ export class StandbyReaders {
   readonly #readers = new Map<number, Reader>();
   /** The marks that the service has not reached yet. */
   readonly #marks: Mark[] = [];
-  /** The time of the last mark that it has reached. All times are those of the module's clock. */
+  /** The time of the last mark that the service has reached. All times come from the module's clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
   #chunks: Uint8Array[] = [];
   #waitingLength = 0;
-  /** Asks the waiting queries again, one in each step. */
+  /** Passes the waiting queries to the service again, one query in each step. */
   #sweep: Iterator<void> | undefined;
   #sweptPosition = 0;
   #sweptAtMs = 0;
@@ -153,7 +157,10 @@ export class StandbyReaders {
     }
   }
 
-  /** It takes copies, so it ends however fast new queries come. */
+  /**
+   * Passes each waiting query to the service again. It iterates over copies of the sets, so it ends however fast new
+   * queries arrive.
+   */
   *#askAll(): Generator<void> {
     for (const reader of [...this.#readers.values()]) {
       for (const query of [...reader.waiting]) {
@@ -165,7 +172,10 @@ export class StandbyReaders {
     }
   }
 
-  /** Before the first mark, the state may be older than what the reader has seen before a restart. */
+  /**
+   * Passes a query to the service. Before the first mark, a query that may wait is held back, because the state may be
+   * older than what the reader saw before a restart.
+   */
   #ask(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;
     this.#passMarks();

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Cluster time, and the wall clocks from which it comes. No single wrong clock can move it. See ADR 185. */
+/**
+ * Cluster time, and the wall clocks from which it is derived. A single wrong clock can't move cluster time. See ADR
+ * 185.
+ */
 import { type Clock, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
 import type { Voters } from '../consensus/configuration.ts';
 
@@ -7,27 +10,40 @@ export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as con
 
 /** Cluster time runs this much slower while it may be ahead of the wall clocks. It is the rate at which NTP slews. */
 const SLEW_RATE = 0.0005;
-/** A member's clock may have been set since its last message, so an older reading does not count. */
+/**
+ * A reading of a member's clock counts only for this long, because the clock may have been set since that member's last
+ * message.
+ */
 const READING_LIFE_MS = 5000;
-/** A member that can't ask a quorum believes a step forward of its own clock after this time. */
+/** A member that can't ask a quorum accepts a forward step of its own clock once the step has lasted this long. */
 const LASTING_MS = 60_000;
-/** Until then it lets its wall clock gain this fraction of the time. */
+/**
+ * Until `LASTING_MS` has passed, a member accepts only a slow drift: its wall clock may gain this fraction of the
+ * elapsed time.
+ */
 const MAX_DRIFT_RATE = 0.01;
 /** A clock is reported as wrong if it is off by this much, for `WRONG_FOR_MS`. */
 const WRONG_OFFSET_MS = 2000;
-/** A message that was delayed carries an old reading, so one reading proves nothing. */
+/**
+ * A clock must be off for this long before it is reported. One reading proves nothing, because a delayed message
+ * carries an old reading.
+ */
 const WRONG_FOR_MS = 1000;
 
 /**
- * The time in the entries of the log. It counts from 1970, never goes back, and never stands still: it runs on from
- * the latest time that it was given, by the monotonic clock, also while the process is paused. Timeouts do not use it.
+ * The clock for the timestamps of log entries. It counts from 1970, never goes back, and never stands still. It
+ * advances from the latest time that it was given, at the speed of the monotonic clock, even while the process is
+ * paused. Timeouts do not use it.
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */
 export class ClusterClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
-  /** The time was `#baseTime` plus `#elapsedUnits` at `#readAtNs`. A time in ns is too large to add small steps to. */
+  /**
+   * At `#readAtNs`, the time was `#baseTime` plus `#elapsedUnits`. The two are kept apart, because a time in ns is so
+   * large that small additions would be lost to rounding.
+   */
   #baseTime = 0;
   #elapsedUnits = 0;
   #readAtNs: number;
@@ -60,16 +76,20 @@ export class ClusterClock {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
 
-  /** Takes a time that a leader has given. It is called for each entry, so it leaves reading the clock to `time`. */
+  /**
+   * Advances the clock to a leader's timestamp. It is called for each entry, so it only stores the timestamp, and
+   * leaves reading the monotonic clock to `time`.
+   */
   advanceTo(timestamp: number): void {
     this.#givenTime = Math.max(this.#givenTime, timestamp);
   }
 
   /**
-   * Call it every few milliseconds.
+   * Steers cluster time towards the wall time. Call it every few milliseconds.
    *
-   * @param wallMs the wall time to follow. Undefined on a follower, which takes its time only from the leader.
-   * It runs slower then. Otherwise it would keep all that its monotonic clock gains, and jump by that when it leads.
+   * @param wallMs the wall time to follow. It is undefined on a follower, which takes its time only from the leader. A
+   * follower's cluster time runs slightly slower. Otherwise it would accumulate whatever the monotonic clock gains, and
+   * cluster time would jump by that amount when the follower becomes leader.
    */
   follow(wallMs: number | undefined): void {
     this.advanceTo(Math.floor(wallMs ?? 0) * this.#unitsPerMs);
@@ -90,17 +110,20 @@ interface Reading {
 /** A clock that is newly found wrong, or right again. */
 export interface ClockFinding {
   readonly memberId: number;
-  /** Its time minus cluster time. */
+  /** The time of that clock minus cluster time. */
   readonly offsetMs: number;
   readonly isWrong: boolean;
 }
 
-/** The wall clocks of the voters, as one member sees them. Each `nowMs` is a time of its `elapsedNs`. */
+/**
+ * The wall clocks of the voters, as one member sees them. Each `nowMs` parameter comes from this member's `elapsedNs`
+ * clock.
+ */
 export class WallClocks {
   readonly #memberId: number;
   #voters: Voters;
   readonly #readings = new Map<number, Reading>();
-  /** The offset of this member's clock, without the steps forward that have not lasted yet. */
+  /** The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `LASTING_MS`. */
   #lastingOffsetMs = Number.POSITIVE_INFINITY;
   #steppedAtMs: number | undefined;
   #ownReadAtMs = 0;
@@ -119,7 +142,10 @@ export class WallClocks {
     }
   }
 
-  /** The reading of a peer is late by the time that its message took. That can only hold cluster time back. */
+  /**
+   * Records a reading of a member's wall clock. A peer's reading is late by the transit time of its message. That error
+   * can only hold cluster time back, never move it ahead.
+   */
   onReading(memberId: number, wallMs: number, nowMs: number): void {
     const offsetMs = wallMs - nowMs;
     const reading = this.#readings.get(memberId);
@@ -135,11 +161,12 @@ export class WallClocks {
   }
 
   /**
-   * The latest time that the clocks of a quorum have reached.
+   * Returns the latest time that the clocks of a quorum have reached.
    *
-   * @param hasSilentClocks whether there are members that never tell their time, as is the case with Java members.
-   * @param loggedMs a time that has certainly passed. A minority of clocks that are before it hold nobody back.
-   * @returns undefined if too few members were heard.
+   * @param hasSilentClocks whether some members never report their time, as is the case with Java members.
+   * @param loggedMs a time that has certainly passed. Clocks that are behind this time are ignored if they are a
+   * minority.
+   * @returns undefined if too few members have reported their time.
    */
   agreedMs(nowMs: number, hasSilentClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
     const { ids, quorum } = this.#voters;
@@ -177,7 +204,10 @@ export class WallClocks {
     return [...this.#readings.values()].filter(({ isReported }) => isReported).length;
   }
 
-  /** Many small steps are no better than a large one, so they count only at the rate of a drift. */
+  /**
+   * Updates `#lastingOffsetMs` from a reading of this member's clock. Many small forward steps deserve no more trust
+   * than one large step, so they are accepted only at `MAX_DRIFT_RATE`.
+   */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
     const isStep = offsetMs - this.#lastingOffsetMs >= WRONG_OFFSET_MS / 2;
     const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);

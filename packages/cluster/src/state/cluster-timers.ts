@@ -15,7 +15,10 @@ export class ClusterTimers {
   readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
-  /** Counts the timers that expired in the log before the service scheduled them. Only Java services need it. */
+  /**
+   * Counts, by timer id, the expiries that the log had before the service scheduled the timer. Only Java services need
+   * this count.
+   */
   readonly #expiredEarly = new Map<bigint, number>();
 
   constructor(serviceCount = 1) {
@@ -45,7 +48,7 @@ export class ClusterTimers {
     }
   }
 
-  /** A timer of a snapshot, or of a service that does not tell its position. */
+  /** Schedules a timer that comes from a snapshot, or from a service that does not report its log position. */
   schedule(timer: Timer): void {
     const { correlationId } = timer;
     this.cancel(correlationId);
@@ -68,10 +71,11 @@ export class ClusterTimers {
   }
 
   /**
-   * On the leader: appends the timers that are due.
+   * On the leader: appends an entry for each timer that is due.
    *
-   * @param append writes `now` into the entry. It returns the end of the entry, or undefined if there is no room now.
-   * @returns their number.
+   * @param append appends an entry with `now` as its timestamp. It returns the end position of the entry, or undefined
+   * if the log has no room now.
+   * @returns the number of entries appended.
    */
   poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
     return this.#heap.poll(now, (timer) => {
@@ -112,7 +116,10 @@ export class ClusterTimers {
     }
   }
 
-  /** The leadership has ended: what was appended after `commitPosition` may never have happened. */
+  /**
+   * Restores the timers whose expiries were appended after `commitPosition`. The leadership has ended, so those entries
+   * may never be committed.
+   */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
     for (const { timer } of [...this.#uncommitted.values()].flat()) {
@@ -140,8 +147,8 @@ export interface Expiry {
 }
 
 /**
- * Whether the event ends a timer with its id that was scheduled at this position. Timestamps are rounded, so the
- * deadline is, too.
+ * Whether a TimerEvent ends a timer with the same id that was scheduled at `scheduledPosition`. Timestamps are rounded
+ * to a `number`, so the deadline is rounded in the same way.
  */
 function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
   return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;
@@ -149,7 +156,10 @@ function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): bool
 
 /** The committed events that a service may not have reached yet. */
 class Expiries {
-  /** The last one of each timer, in the order of the log. It ends all timers that an earlier one ends. */
+  /**
+   * The latest event of each timer id, in log order. One is enough, because it ends every timer that an earlier event
+   * would end.
+   */
   readonly #latest = new Map<bigint, Expiry>();
   readonly #servicePositions: number[];
 

@@ -11,7 +11,10 @@
 import { AeronError } from '@aeron/core/internal';
 
 export interface PendingServiceMessage {
-  /** Negative: bit 63 is set, the service is in bits 56 to 62, and its messages are counted below. */
+  /**
+   * The id of the message, which is negative. Bit 63 is set, bits 56 to 62 hold the service id, and the lower bits
+   * count the messages of that service.
+   */
   readonly clusterSessionId: bigint;
   readonly payload: Uint8Array;
 }
@@ -30,7 +33,7 @@ const SERVICE_ID_SHIFT = 56n;
 const SERVICE_ID_MASK = 0x7fn;
 
 interface QueuedMessage extends PendingServiceMessage {
-  /** End of its entry, if this member has appended it. */
+  /** The end position of the message's log entry, if this member has appended it. */
   logPosition: number | undefined;
 }
 
@@ -39,7 +42,7 @@ export class PendingServiceMessages {
   #nextId: bigint;
   #loggedId: bigint;
   #queue: QueuedMessage[] = [];
-  /** Messages at the head of the queue that this leader has appended. */
+  /** The number of messages at the head of the queue that this leader has appended. */
   #appendedCount = 0;
 
   constructor(serviceId: number) {
@@ -56,7 +59,7 @@ export class PendingServiceMessages {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
   }
 
-  /** Messages of this service in the log, since it began. */
+  /** The number of messages that this service has ever put into the log. */
   get loggedCount(): number {
     return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#loggedId));
   }
@@ -75,10 +78,11 @@ export class PendingServiceMessages {
   }
 
   /**
-   * On the leader: appends messages that are not in the log.
+   * On the leader: appends messages that are not in the log yet.
    *
-   * @param append returns the end of the entry, or undefined if there is no room now.
-   * @returns their number.
+   * @param append appends one message. It returns the end position of the entry, or undefined if the log has no room
+   * now.
+   * @returns the number of messages appended.
    */
   append(append: (message: PendingServiceMessage) => number | undefined): number {
     const end = Math.min(this.#queue.length, this.#appendedCount + APPEND_LIMIT);
@@ -115,8 +119,8 @@ export class PendingServiceMessages {
   }
 
   /**
-   * A former leader has read only the last fragments of its own entry. They do not hold the id, so the position
-   * identifies the message.
+   * Like `onLogged`, for a former leader that has read only the last fragments of an entry that it appended itself.
+   * Those fragments do not hold the id, so the log position identifies the message.
    */
   onRestLogged(logPosition: number): void {
     const [first] = this.#queue;
@@ -136,12 +140,17 @@ export class PendingServiceMessages {
   /** Returns the state for a snapshot. It is the same on all members whose services have applied the same log. */
   snapshot(): PendingServiceMessagesState {
     const messages = this.#queue.map(({ clusterSessionId, payload }) => ({ clusterSessionId, payload }));
-    // A member that misses messages must not pass that on to those that start from its snapshot.
+    // If this member's service has failed to send some logged messages, the count is corrected here. Otherwise members
+    // that start from this snapshot would inherit the gap.
     const nextServiceSessionId = this.#nextId > this.#loggedId ? this.#nextId : this.#loggedId + 1n;
     return { nextServiceSessionId, logServiceSessionId: this.#loggedId, messages };
   }
 
-  /** @throws AeronError if the ids have gaps: the snapshot is of a member whose service did something else. */
+  /**
+   * Loads the state from a snapshot.
+   * @throws AeronError if the ids have gaps, which means that the snapshot comes from a member whose service had
+   * diverged.
+   */
   load({ logServiceSessionId, messages, nextServiceSessionId }: PendingServiceMessagesState): void {
     const ids = [...messages.map(({ clusterSessionId }) => clusterSessionId), nextServiceSessionId];
     const wrongIndex = ids.findIndex((id, index) => id !== logServiceSessionId + BigInt(index + 1));

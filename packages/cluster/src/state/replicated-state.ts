@@ -40,7 +40,10 @@ export class ReplicatedState {
     }
   }
 
-  /** Forgets what was appended after the position. @returns sessions that are gone with it. */
+  /**
+   * Undoes the entries that were appended after `commitPosition`.
+   * @returns the sessions that those entries had opened, which are gone now.
+   */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.timers.rollBack(commitPosition);
     for (const messages of this.serviceMessages) {

@@ -20,7 +20,7 @@ export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
   incarnationId?: string | undefined;
-  /** As the consensus module has last told them. A Java module does not. */
+  /** The members, as the consensus module last reported them. A Java module does not report them. */
   members?: GreetedMembers | undefined;
   role: ClusterRole;
   logPosition: number;

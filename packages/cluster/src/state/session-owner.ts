@@ -12,7 +12,7 @@ export interface SessionIdentity {
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** End of the entry that opened it. */
+  /** The end position of the log entry that opened the session. */
   readonly openedLogPosition: number;
   /** The client's principal. Unknown for a session from a snapshot, which has no field for it. */
   readonly encodedPrincipal?: Uint8Array;
@@ -21,33 +21,41 @@ export interface SessionIdentity {
 /** The principal by which an authenticator gives a session the rights of a member. */
 export const MEMBER_PRINCIPAL = 'member';
 
-// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of Java
-// Aeron have.
+// A new leader has two proofs of who owns a session (ADR 190). Both use fields that also exist in the log and the
+// snapshots of Java Aeron.
 //
-// - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
-//   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
-// - The leader writes the identity of the client into the response channel. With keys that is a proof, too.
+// The first proof is a secret: the correlation id of the request that opened the session. Our client chooses this id at
+// random, from a range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
+//
+// The second proof is the client's identity, which the leader writes into the response channel. The identity is a proof
+// only if the cluster uses security keys.
 
 const FIRST_SECRET = 2 ** 52;
 const LOW_RANGE = 2 ** 32;
 /** Leaves 20 bits of the high word, so that a secret is below 2^53. */
 const HIGH_SHIFT = 12;
 export const OWNER_PARAMETER = 'owner';
-/** Drivers ignore it. */
+/** The channel parameter that marks the session of a client without a security key. Drivers ignore it. */
 const KEYLESS_PARAMETER = 'keyless';
 
-/** A correlation id with 51 random bits. @param mayBlock is the lowest bit, so that each later leader knows it too. */
+/**
+ * Returns a correlation id with 51 random bits.
+ * @param mayBlock is stored in the lowest bit of the id, so that each later leader knows it too.
+ */
 export function newSessionSecret(host: { randomInt32(): number }, mayBlock = false): number {
   const high = host.randomInt32() >>> HIGH_SHIFT;
   return FIRST_SECRET + high * LOW_RANGE + 2 * (host.randomInt32() >>> 1) + (mayBlock ? 1 : 0);
 }
 
-/** Whether the client runs in an event loop, and has its own ingress stream to show that it lives (ADR 271). */
+/**
+ * Whether the client runs in an event loop, which may block. Such a client has its own ingress stream, which shows that
+ * the client is still alive (ADR 271).
+ */
 export function mayBlock(correlationId: number | bigint): boolean {
   return isSessionSecret(correlationId) && correlationId % 2 === 1;
 }
 
-/** Whether the client that chose this correlation id shows it to a new leader. */
+/** Whether this correlation id is a session secret, which the client presents to each new leader. */
 export function isSessionSecret(correlationId: number | bigint | undefined): correlationId is number {
   return typeof correlationId === 'number' && correlationId >= FIRST_SECRET;
 }
@@ -59,8 +67,8 @@ export function withOwner(responseChannel: string, owner: Identity): string {
 }
 
 /**
- * A leader with keys marks the sessions of clients that have none. A replay must not depend on whether its member has
- * keys.
+ * Marks a response channel as that of a client without a security key. A leader with security keys logs this mark,
+ * because a replay must not depend on whether the replaying member has keys.
  */
 export function asKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
@@ -68,14 +76,17 @@ export function asKeyless(responseChannel: string): string {
   return uri.toString();
 }
 
-/** Whether the client had no key, although the cluster had keys when the session opened. */
+/** Whether the client had no security key, although the cluster used keys when the session opened. */
 export function isKeyless({ responseChannel }: { readonly responseChannel: string }): boolean {
   return (
     responseChannel.includes(KEYLESS_PARAMETER) && ChannelUri.parse(responseChannel).containsKey(KEYLESS_PARAMETER)
   );
 }
 
-/** @returns undefined if a Java leader has opened the session, or a local client without keys. */
+/**
+ * Reads the owner of a session from its response channel.
+ * @returns undefined if a Java leader has opened the session, or if the client is local and has no security key.
+ */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
@@ -91,16 +102,19 @@ export function sessionOwner(session: { readonly responseChannel: string }): Ide
   return owners.get(session);
 }
 
-/** Only keys are compared, because a client can have another address towards each member. */
+/**
+ * Whether this identity may be the owner of the session. Only the names of the security keys are compared, because each
+ * member may see the client under a different address.
+ */
 export function mayBeOwner(session: { readonly responseChannel: string }, identity: Identity): boolean {
   const owner = sessionOwner(session);
   return owner === undefined || keyNameOf(owner) === keyNameOf(identity);
 }
 
 /**
- * Whether a publication may go on with a session that an earlier leader has opened.
+ * Whether a publication may continue a session that an earlier leader has opened.
  *
- * @param shownSecret from the message with which the publication names the session.
+ * @param shownSecret the secret in the message with which the publication claims the session.
  */
 export function mayContinue(
   session: { readonly correlationId: number | bigint; readonly responseChannel: string },
@@ -115,7 +129,9 @@ export function mayContinue(
 // A relayed session has no streams of its own. Its channel names the session of its gateway. See ADR 281.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
-/** A Java member would add this channel, so it is a valid one that costs little. */
+/**
+ * The start of a relayed session's channel. A Java member would really add this channel, so it must be valid and cheap.
+ */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 
 export function relayedChannel(gatewayId: number, caller: string): string {
@@ -123,12 +139,18 @@ export function relayedChannel(gatewayId: number, caller: string): string {
   return `${RELAYED_PREFIX}${gatewayId}${owner === undefined ? '' : `|${OWNER_PARAMETER}=${owner}`}`;
 }
 
-/** A named caller has the role client, and shares its turn with the key of that name. */
+/**
+ * Returns the identity of a relayed caller, if the caller has a name. It has the role `client`, and shares its turn
+ * with the security key of the same name.
+ */
 export function relayedOwnerOf(caller: string): Identity | undefined {
   return caller === '' ? undefined : `client:${caller.replace(/[^\w.@-]/gu, encodeURIComponent)}`;
 }
 
-/** @returns undefined if the session has streams of its own. */
+/**
+ * Returns the id of the gateway's session.
+ * @returns undefined if the session is not relayed, but has streams of its own.
+ */
 export function gatewayIdOf({ responseChannel }: { readonly responseChannel: string }): number | undefined {
   return responseChannel.startsWith(RELAYED_PREFIX)
     ? Number.parseInt(responseChannel.slice(RELAYED_PREFIX.length), 10)
@@ -137,9 +159,10 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
 
 // A reader is a client that has its session with a standby. That session is not in the log. See ADR 208.
 //
-// The client asks for it in the free text of its connect request. The id of the session shows that it has got one.
+// The client asks for a reader session in the free text of its connect request. It can tell from the session id whether
+// it has got a reader session.
 
-/** The ids of the log count from 1, and never get here. */
+/** The ids of reader sessions start here. The ids of sessions in the log count from 1, and never get this high. */
 const FIRST_READER_ID = 2 ** 52;
 const ID_SPACING = 2 ** 19;
 const PREFIX = 'reader ';
@@ -157,23 +180,28 @@ export function isReaderId(clusterSessionId: number): boolean {
 }
 
 /**
- * It is random, because readers of several standbys, or of one before and after a restart, may share an egress stream.
+ * Returns the first id that a standby gives to its readers. The id is random to avoid collisions: readers may share an
+ * egress stream, although they use different standbys, or one standby before and after a restart.
  */
 export function firstReaderId(host: { randomInt32(): number }): number {
   return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
 }
 
-// The information that client and leader exchange when a client reconnects. Both use free text that Java Aeron only
-// displays.
+// The information that client and leader exchange when a client reconnects. Both put it into free text that Java Aeron
+// only displays.
 //
-// The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
-// they time out. It also names its incarnation, and a member of another incarnation opens no session for it.
+// The client names its old session, and the leader closes that session at once. Otherwise dead sessions would count
+// against the session limit until they time out. The client also names the incarnation that it knows, and a member of
+// another incarnation opens no session for it.
 //
 // A member introduces itself to our clients with `0=host:port,1=host:port,incarnationId=…`. A leader that opens a
-// session adds the longest message that its log takes, and the first term since its start. From that term the client
-// learns whether the cluster was restarted.
+// session adds two values: the longest message that its log takes, and the first leadership term since the leader
+// started. From that term the client learns whether the cluster was restarted.
 
-/** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
+/**
+ * Identifies a session. The session id alone is not enough, because a cluster that starts from nothing gives the same
+ * id to another client.
+ */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
@@ -187,7 +215,10 @@ export function withReplacedSession(clientInfo: string, { clusterSessionId, corr
 }
 
 /**
- * @returns the open session that the client information names with its secret. Other correlation ids are easy to guess.
+ * Finds the old session that a reconnecting client names in its client information.
+ *
+ * @returns the session, if it is open and the client has given its secret. A correlation id that is not a secret does
+ * not count, because it is easy to guess.
  */
 export function replacedSession(
   clientInfo: string,
@@ -218,7 +249,7 @@ export function withMaxMessageLength(introduction: string, length: number | unde
   return length === undefined ? introduction : `${introduction},maxMessageLength=${length}`;
 }
 
-/** @returns undefined if the text does not tell it, as that of a Java leader. */
+/** @returns undefined if the introduction does not state the length, as with a Java leader. */
 export function maxMessageLengthOf(introduction: string): number | undefined {
   const digits = MAX_MESSAGE.exec(introduction)?.[1];
   return digits === undefined ? undefined : Number(digits);
@@ -228,7 +259,7 @@ export function withFirstTermId(introduction: string, firstTermId: number): stri
   return `${introduction},firstTermId=${firstTermId}`;
 }
 
-/** @returns the first term since the start of the leader; -1 if the detail does not tell it. */
+/** @returns the first leadership term since the leader started; -1 if `detail` does not state it. */
 export function firstTermIdOf(detail: string): number {
   return Number(FIRST_TERM.exec(detail)?.[1] ?? NULL_VALUE);
 }

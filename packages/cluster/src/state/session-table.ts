@@ -23,7 +23,7 @@ export interface ClientSessionLimits {
   readonly sessionTimeoutMs: number;
 }
 
-/** The same on all members that have applied the same log. */
+/** The sessions for a snapshot. They are the same on all members that have applied the same log. */
 export interface ClientSessionsSnapshot {
   readonly nextSessionId: number;
   readonly sessions: readonly SessionRecord[];
@@ -42,16 +42,16 @@ interface ClosedSession {
 export class SessionTable {
   readonly #limits: ClientSessionLimits;
   readonly #sessions = new Map<number, MutableSession>();
-  /** Those that no gateway relays. Only they count for the limit, because only they have streams. */
+  /** The sessions that no gateway relays. Only these count for the session limit, because only they have streams. */
   readonly #direct = new Map<number, MutableSession>();
-  /** Closed by entries that may not be committed yet. */
+  /** The sessions that were closed by entries that may not be committed yet. */
   #closed: ClosedSession[] = [];
   /** The most recently closed sessions, oldest first. Their clients may not know that they are closed. */
   readonly #former = new Map<number, SessionIdentity>();
   #nextId = 1;
   /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
   #committedNextId = 1;
-  /** Saves a look at all sessions for each commit. */
+  /** Whether a session may be uncommitted. The flag avoids a scan of all sessions at each commit. */
   #hasUncommitted = false;
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
@@ -81,7 +81,7 @@ export class SessionTable {
     return [...this.#sessions.values()].filter((session) => gatewayIdOf(session) === gatewayId);
   }
 
-  /** A session that has ended, as long as it is remembered. */
+  /** Looks up a session that has ended. Only the most recently closed sessions are remembered. */
   former(clusterSessionId: number): SessionIdentity | undefined {
     return this.#former.get(clusterSessionId);
   }
@@ -92,7 +92,7 @@ export class SessionTable {
     return session !== undefined && session.closeReason === undefined;
   }
 
-  /** The id for a client that asks for a session. It is used up, also if the client is refused. */
+  /** Allocates the id for a client that asks for a session. The id is used up even if the client is refused. */
   takeId(): number {
     return this.#nextId++;
   }
@@ -100,8 +100,9 @@ export class SessionTable {
   /**
    * Whether one more client may connect.
    *
-   * @param pendingCount clients that are being authenticated.
-   * @param replacedSessionId session that the client had before, or -1: a client that comes back needs no second place.
+   * @param pendingCount the number of clients that are being authenticated.
+   * @param replacedSessionId the session that the client had before, or -1. That session is not counted, because the
+   * new one replaces it.
    */
   hasRoom(pendingCount: number, replacedSessionId = NULL_VALUE): boolean {
     const replacedCount = this.#sessions.has(replacedSessionId) ? 1 : 0;
@@ -137,7 +138,7 @@ export class SessionTable {
   }
 
   /**
-   * Asks for the entry that closes the session; see `closing`. The first reason counts.
+   * Marks a session as needing a close entry; see `closing`. If this is called twice, the first reason is kept.
    *
    * @returns false for an unknown session.
    */
@@ -151,10 +152,10 @@ export class SessionTable {
   }
 
   /**
-   * On the leader: the sessions that need a close entry, including those that timed out. Each is returned until
-   * `onClosed`.
+   * On the leader: returns the sessions that need a close entry, including those that have timed out. A session is
+   * returned again and again until `onClosed` is called for it.
    *
-   * @param isExcused is asked about a session that has timed out.
+   * @param isExcused is called for each session that has timed out. If it returns true, the session stays open.
    */
   closing(nowMs: number, isExcused?: (session: SessionRecord, silentMs: number) => boolean): readonly SessionRecord[] {
     const closing: SessionRecord[] = [];
@@ -175,8 +176,9 @@ export class SessionTable {
   }
 
   /**
-   * Only an active leader reads ingress, so the time in other states does not count as silence. To restart the timeouts
-   * would keep dead sessions for ever in a cluster that takes snapshots often.
+   * Extends the session timeouts by the time for which the module was not active. Only an active leader reads ingress,
+   * so that time does not count as silence. The timeouts are not restarted, because a cluster that takes snapshots
+   * often would then keep dead sessions for ever.
    */
   onModuleStateChange(nowMs: number, wasActive: boolean): void {
     for (const session of wasActive ? [] : this.#sessions.values()) {
@@ -188,7 +190,8 @@ export class SessionTable {
   /**
    * Restarts the session timeouts after an election or a full disk, during which ingress was not read.
    *
-   * @param isStartup the whole cluster was down. Its clients have given up, and their sessions are closed.
+   * @param isStartup whether the whole cluster was down. If so, its clients have given up, and their sessions are
+   * closed.
    */
   refresh(nowMs: number, isStartup: boolean): void {
     for (const session of this.#sessions.values()) {
@@ -221,9 +224,9 @@ export class SessionTable {
   }
 
   /**
-   * The leadership has ended: entries after `commitPosition` may never have happened.
+   * Undoes the entries after `commitPosition`. The leadership has ended, so those entries may never be committed.
    *
-   * @returns sessions that are gone, because they were opened by such entries. Their clients should be told.
+   * @returns the sessions that are gone, because such entries had opened them. Their clients should be told.
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
@@ -244,7 +247,8 @@ export class SessionTable {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]
       .sort((left, right) => left.clusterSessionId - right.clusterSessionId)
-      // Only the leader knows who was silent or has left; what a service closes, it closes on all members.
+      // The snapshot must be equal on all members. Only the leader knows which clients were silent or have left, so
+      // that is left out. A close by a service is kept, because it happens on all members.
       .map((session) => ({
         ...session,
         lastActivityMs: NULL_VALUE,
@@ -254,8 +258,10 @@ export class SessionTable {
   }
 
   /**
-   * @param logPosition of the snapshot. In a log that begins anew it is below the positions of the sessions, which are
-   * committed nevertheless.
+   * Loads the sessions of a snapshot.
+   *
+   * @param logPosition the position of the snapshot. If the log has begun anew, this is lower than the positions at
+   * which the sessions were opened. The sessions count as committed nevertheless.
    */
   load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number, logPosition = Infinity): void {
     this.#nextId = nextSessionId;

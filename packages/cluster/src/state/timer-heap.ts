@@ -12,13 +12,18 @@ export interface Timer {
   readonly deadline: bigint;
 }
 
-/** @returns false if the timer could not be dealt with now. It stays, and the poll ends. */
+/**
+ * Handles an expired timer.
+ * @returns false if the timer can't be handled now. The timer then stays in the heap, and the poll ends.
+ */
 type TimerHandler = (timer: Timer) => boolean;
 
-/** Expired timers per poll. */
+/** The most timers that expire in one poll. */
 export const TIMER_POLL_LIMIT = 20;
 
-/** Below this many, timers that were cancelled or moved are not worth removing. */
+/**
+ * Timers that were cancelled or rescheduled stay in the heap. Below this many, removing them is not worth the effort.
+ */
 const STALE_MIN = 64;
 
 export class TimerHeap {
@@ -44,7 +49,7 @@ export class TimerHeap {
     this.#byId.set(timer.correlationId, timer);
     this.#push(timer);
     if (this.#heap.length > STALE_MIN + 2 * this.#byId.size) {
-      // A sorted array is a heap.
+      // Rebuild the heap from the current timers. A sorted array is a valid heap.
       this.#heap = [...this.#byId.values()].sort(compareTimers);
     }
   }

@@ -39,10 +39,10 @@ const RECOVERY_KEY = {
   snapshotRecordingIds: 32,
 } as const;
 
-/** Offsets in the keys of all others. */
+/** Offsets in the keys of all other cluster counters. */
 export const CLUSTER_KEY = { clusterId: 0, serviceId: 4 } as const;
 
-/** A counter of a member. @param text takes the place of the row's label. */
+/** Returns the details of a member's counter. @param text replaces the default label from `CLUSTER_COUNTERS`. */
 export function clusterCounter(
   name: ClusterCounterName,
   clusterId: number,
@@ -67,7 +67,7 @@ export function serviceCounter(
   return { typeId: CLUSTER_COUNTERS[name].typeId, label, key };
 }
 
-/** The counter by which services learn what to load. */
+/** Returns the details of the recovery counter, which tells the services which snapshots to load. */
 export function recoveryCounter(clusterId: number, info: RecoveryInfo): ClusterCounterDetails {
   const { leadershipTermId, logPosition, timestamp, serviceCount, snapshotRecordingIds } = info;
   const key = AtomicBuffer.allocate(RECOVERY_KEY.snapshotRecordingIds + 8 * snapshotRecordingIds.length);
@@ -91,9 +91,10 @@ function versionOf(name: ClusterCounterName): string {
 // Finds the counters of a member among those of its media driver.
 
 /**
- * Reads the newest counter of a kind. Those of a predecessor stay until the media driver has removed its client.
+ * Reads the newest counter of a kind. There can be several, because the counters of an ended component stay until the
+ * media driver has removed its client.
  *
- * @param read copies what is needed, as for `readCounter`.
+ * @param read copies the needed values out of the counter, as for `readCounter`.
  * @returns undefined if there is no such counter.
  * @source aeron-cluster/ClusterCounters, aeron-cluster/RecoveryState
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters of a cluster: one row each. Type ids, labels and keys are those of Java Aeron, which has none from
- * 10,000 on.
+ * The counters of a cluster: one row each. Type ids, labels and keys are the same as in Java Aeron. The counters with
+ * type ids of 10,000 or more do not exist in Java Aeron.
  */
 import type { CounterKind, CounterUnit } from '@aeron/codecs';
 

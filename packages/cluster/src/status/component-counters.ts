@@ -47,7 +47,10 @@ export interface ModuleCounters {
   readonly snapshotDurationThresholdExceeded: Counter;
 }
 
-/** Longer than the default client liveness timeout of a media driver. */
+/**
+ * How long to wait for the counters of a killed module to disappear. It is longer than the default client liveness
+ * timeout of a media driver.
+ */
 const STALE_COUNTER_LIMIT_NS = 15e9;
 
 const NAMES = {
@@ -84,7 +87,7 @@ const NAMES = {
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;
 
-/** Adds all of them at once. */
+/** Adds all counters of a consensus module concurrently. */
 export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleConfig): Promise<ModuleCounters> {
   const thresholds: Partial<Record<keyof ModuleCounters, number>> = {
     cycleTimeThresholdExceeded: config.cycleThresholdNs,
@@ -102,10 +105,10 @@ export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleCon
 }
 
 /**
- * Services and tools find a module by the cluster id in its counters. Those of a killed module stay until the media
- * driver notices.
+ * Waits until the media driver has no consensus module with this cluster id. Services and tools find a module by the
+ * cluster id in its counters. The counters of a killed module stay until the driver notices that the module is gone.
  *
- * @throws AeronError CLUSTER if they stay longer.
+ * @throws AeronError CLUSTER if the counters stay for longer than `STALE_COUNTER_LIMIT_NS`.
  */
 export async function awaitFreeClusterId(
   aeron: Aeron,
@@ -146,7 +149,7 @@ interface CountedService {
   readonly snapshotDurationThresholdNs: number;
 }
 
-/** Adds all of them at once. */
+/** Adds all counters of a service container concurrently. */
 export async function addContainerCounters(
   aeron: Aeron,
   config: CountedService,

@@ -5,14 +5,20 @@
 import type { Counter } from '@aeron/client';
 import { NS_PER_MS, type Platform, type ThreadTimes, type ThreadWatch } from '@aeron/core/internal';
 
-/** The times of a pause are measured from the last sample, so they can include this much from before it. */
+/**
+ * How often the times of the thread are sampled. The parts of a pause are measured from the last sample, so they can
+ * include up to this much time from before the pause.
+ */
 const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
-/** The runtime reports a garbage collection only when the event loop turns. */
+/**
+ * A pause is reported after this delay, because the runtime reports a garbage collection only when the event loop
+ * turns.
+ */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
-/** A machine that is always overloaded must not fill the log. */
+/** Limits the printed lines, so that a machine that is always overloaded does not flood the program's output. */
 const LINES_PER_PERIOD = 10;
 const PERIOD_NS = 10e9;
-/** A part of a pause that is shorter than this fraction of it is not named. */
+/** A cause is named only if it took at least this fraction of the pause. */
 const MIN_FRACTION = 0.2;
 
 /** What is known about a pause of a thread. The parts can overlap. */
@@ -20,9 +26,12 @@ export interface PauseInfo {
   readonly durationNs: number;
   readonly collectingNs: number;
   readonly syncingNs: number;
-  /** Undefined if the operating system does not tell. */
+  /**
+   * The times for which the thread ran, and waited for a processor. Undefined if the operating system does not report
+   * them.
+   */
   readonly scheduler: ThreadTimes['scheduler'];
-  /** The longest piece of work that the component has timed itself. */
+  /** The longest unit of work that the component has timed itself. */
   readonly work: TimedWork | undefined;
 }
 
@@ -32,13 +41,13 @@ export interface TimedWork {
   readonly durationNs: number;
 }
 
-/** Names only what was measured, the longest part first. */
+/** Describes the causes of a pause, the longest first. It names only causes that were measured. */
 export function causeOf({ durationNs, collectingNs, syncingNs, scheduler, work }: PauseInfo): string {
   const parts: [text: string, durationNs: number][] = [
     ['garbage collection took', collectingNs],
     ['syncs of the disk blocked it for', syncingNs],
   ];
-  // A handler during which the thread has collected garbage or lost its processor is not slow.
+  // Don't blame a handler for the time in which the thread collected garbage or waited for a processor.
   const workNs = (work?.durationNs ?? 0) - Math.max(collectingNs, scheduler?.runnableNs ?? 0);
   const isWorkNamed = work !== undefined && workNs >= MIN_FRACTION * durationNs;
   if (isWorkNamed) {
@@ -76,7 +85,7 @@ export class Pauses {
   pollAtNs = 0;
   /** The end of the last stall of this thread. */
   stallEndNs = Number.NEGATIVE_INFINITY;
-  /** Returns the longest piece of work since its last call. */
+  /** Returns the longest unit of work since this function was last called. */
   takeWork: (() => TimedWork | undefined) | undefined;
   readonly #dependencies: PausesDependencies;
   readonly #stalls: Stall[] = [];
@@ -92,7 +101,10 @@ export class Pauses {
     this.#dependencies = dependencies;
   }
 
-  /** Call it in the thread that is watched, once the component has started. Nobody waits for it before that. */
+  /**
+   * Samples the thread's times, and reports past stalls. Call it in the watched thread, once the component has started.
+   * Earlier stalls do not matter, because nobody waits for the component yet.
+   */
   poll(nowNs: number): void {
     if (nowNs < this.pollAtNs) {
       return;
@@ -131,7 +143,7 @@ export class Pauses {
     this.#count();
   };
 
-  /** The log has waited, although this thread has run. */
+  /** Reports a pause in which the cluster's log had to wait, although this thread kept running. */
   report(durationNs: number, cause: string): void {
     this.#count();
     this.#print(durationNs, cause);

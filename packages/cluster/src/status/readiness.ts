@@ -23,7 +23,8 @@ export class Readiness {
   }
 
   /**
-   * The member is not ready until the subject is cleared. Each new reason is printed, so leave out values that change.
+   * Reports a problem. The member is not ready until `clear` is called for the same subject. Each new reason is
+   * printed, so a reason should not contain values that change.
    *
    * @param reason completes "not ready, because …".
    */
@@ -63,10 +64,17 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
   );
 }
 
-/** In the label of the counter with the level of the disks, the ids of the members that lack room follow it. */
+/**
+ * In the label of the `CLUSTER_DISK_LEVEL` counter, this text precedes the ids of the members that are low on disk
+ * space.
+ */
 export const LOW_MEMBERS_MARK = ' lowMemberIds=';
 
-/** Low disks leave a member ready, because clients must reach it to delete. @returns undefined if all have room. */
+/**
+ * Returns a warning about members that are low on disk space. Such a member stays ready, because clients must reach it
+ * to delete data.
+ * @returns undefined if all members have enough space.
+ */
 export function readDiskWarning(counters: CountersReader, clusterId: number): string | undefined {
   const counter = findClusterCounter(counters, 'CLUSTER_DISK_LEVEL', clusterId);
   const ids = counter && counters.getCounterLabel(counter.counterId).split(LOW_MEMBERS_MARK)[1];

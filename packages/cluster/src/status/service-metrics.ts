@@ -2,11 +2,12 @@
 /** The metrics that a service can publish as counters. The health endpoint of its node exports them. */
 
 /**
- * The label of a counter of this type is a sample in the text format of Prometheus, without the prefix and the value.
+ * The type id of the counters that hold a service's metrics. The label of such a counter is a sample in the text format
+ * of Prometheus, without the prefix and the value.
  */
 export const SERVICE_METRIC_TYPE_ID = 10_030;
 
-/** Counters hold times in nanoseconds. */
+/** The type and the help text of each metric. The counters hold times in nanoseconds. */
 export const SERVICE_METRICS = {
   calls_total: ['counter', 'Commands, queries and timers that this member has run since its start.'],
   errors_total: ['counter', 'Those that have failed, by the code of the error.'],

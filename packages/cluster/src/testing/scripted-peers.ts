@@ -47,7 +47,7 @@ export class ScriptedModule {
   readonly acks: ServiceAckFields[] = [];
   /** Everything else that the service has sent, as text. */
   readonly requests: string[] = [];
-  /** Whether it reads what the service sends. */
+  /** Whether this module reads what the service sends. */
   isReading = true;
   time = 1000;
   readonly #stage: ArchiveStage;
@@ -205,12 +205,14 @@ export class ScriptedModule {
     this.#commitPosition.set(position);
   }
 
-  /** Sends to the service. */
-  /** Whether `send` would succeed. The driver moves the limit some time after a service has subscribed. */
+  /**
+   * Whether `send` would succeed. The driver raises the publisher limit only some time after a service has subscribed.
+   */
   get canSend(): boolean {
     return this.#publication.isConnected && this.#publication.availableWindow > 0;
   }
 
+  /** Sends a message to the service. */
   send<Name extends keyof Messages>(name: Name, fields: Fields<Name>): void {
     if (this.#publication.offer(encode(name, fields)) < 0) {
       throw new Error(`the service does not take a message: ${name}`);

@@ -31,7 +31,7 @@ export interface ClusterToolDependencies {
   readonly printError?: (line: string) => void;
   /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** How `backup` proves who it is, to the consensus modules and to their archives. */
+  /** The credentials that the `backup` command presents to the consensus modules and to their archives. */
   readonly credentials?: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
   /** Cancels commands. */
   readonly signal?: AbortSignal;
@@ -86,7 +86,7 @@ export class ClusterTool {
 
 /**
  * Resolves the options of a tool.
- * @param table has at least the settings of cluster-tool.
+ * @param table the settings of the tool. They must include all settings of cluster-tool.
  * @throws ConfigurationError.
  */
 export function createToolCall<Table extends SettingsTable>(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands of cluster-tool: one row each. Those that Java Aeron has keep its output.
+ * The commands of cluster-tool: one row each. Commands that also exist in Java Aeron print the same output as they do
+ * there.
  *
  * @source aeron-cluster/ClusterTool
  */
@@ -31,7 +32,7 @@ import { verifyBackup } from './verify-backup.ts';
 
 export interface CommandRow<Call extends ClusterToolCall = ClusterToolCall> extends CommandInfo {
   readonly options?: readonly (keyof Call['settings'] & string)[];
-  /** Whether its directory may be one with restore points. */
+  /** Whether the command also accepts a directory of restore points. */
   readonly takesPoints?: true;
   /** @returns the exit code. */
   readonly run: (call: Call, args: readonly string[]) => number | Promise<number>;
@@ -281,7 +282,7 @@ async function tellIfLeader(call: ClusterToolCall): Promise<number> {
   return leads ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
-/** Prints nothing else, because scripts pass the output to `kill`. */
+/** Prints the process id and nothing else, because scripts pass the output to `kill`. */
 async function printPid(call: ClusterToolCall): Promise<number> {
   if (!(await awaitMark(call))) {
     throw new AeronError('FILE_ACCESS', noMarkText(call));

@@ -143,7 +143,7 @@ function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Par
   });
 }
 
-/** The text of an entry, and its details. */
+/** Returns the arguments of `print` for one entry of the snapshot: its text, and its fields for JSON output. */
 function entry(title: string, fields: object, more = ''): Parameters<Print> {
   return [`${title}: ${fieldsText(fields, ' ')}${more}`, { entry: title, ...fields }];
 }

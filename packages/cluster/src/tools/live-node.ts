@@ -32,7 +32,8 @@ export async function withNode<Result>(
     aeronDirectoryName: header.aeronDirectory,
     clientName: CLIENT_NAME,
   }).catch((error: unknown) => {
-    // The client's error says to start aeronmd. But a node has its own driver, so the node must be started.
+    // Replace the client's error, which advises starting aeronmd. A node has its own driver, so it is the node that
+    // must be started.
     if (error instanceof DriverTimeoutError && isStopped(call)) {
       const text = `this command needs a running node: path=${call.directory}; start it, or use the directory of another member`;
       throw new DriverTimeoutError(text, { cause: error });
@@ -70,7 +71,10 @@ export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): st
   return / version=(\S+)/.exec(label ?? '')?.[1];
 }
 
-/** Whether the consensus module is the Java one, which lacks our counters and skips our requests. */
+/**
+ * Whether the consensus module is Java Aeron's. That module lacks our additional counters, and ignores our additional
+ * requests.
+ */
 export function isJavaMember(node: LiveNode): boolean {
   return nodeCounter(node, 'PROBLEMS') === undefined;
 }
@@ -81,18 +85,24 @@ export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterNam
 }
 
 const FRAGMENT_LIMIT = 10;
-/** Longer than a member waits to learn what became of a withdrawn request. */
+/**
+ * How long to wait for the answer after a withdrawal. It is longer than a member itself waits for the outcome of a
+ * withdrawn request.
+ */
 const WITHDRAWAL_TIMEOUT_MS = 5000;
 
 interface Question<Name extends ClusterMessageName, Answer> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
-  /** Sent if the command is interrupted after the question. Then the answer is awaited for a short time more. */
+  /**
+   * The message that withdraws the question. It is sent if the command is interrupted after the question was sent. The
+   * tool then waits a little longer for the answer.
+   */
   readonly withdrawal?: ClusterMessageFields<Name> | undefined;
   /** Called when the question has been sent. */
   readonly onSent?: () => void;
-  /** Each handler returns undefined for the answer to another request. */
+  /** The handlers that decode the answer. Each returns undefined if the message answers another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>;
 }
 
@@ -130,7 +140,8 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
     }
     return await exchange({ ...call, signal: new AbortController().signal }, WITHDRAWAL_TIMEOUT_MS, withdrawal);
   } finally {
-    // The services share this stream. A subscription that nobody polls would hold up their messages.
+    // Close at once, because the services share this stream. A subscription that nobody polls would hold up their
+    // messages.
     subscription.close();
     publication.close();
   }

@@ -14,7 +14,10 @@ export interface Mark {
   readonly errorLog: AtomicBuffer;
 }
 
-/** Whether a consensus module or a backup has run in the directory. Waits for one as long as the settings say. */
+/**
+ * Whether a consensus module or a backup has run in the directory. It waits for the mark file for as long as the
+ * setting `timeoutNs` allows.
+ */
 export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   const { files } = call.platform;
   const exists = (): boolean => files.kind(markPath(call)) === 'file' && files.length(markPath(call)) > 0;
@@ -26,7 +29,10 @@ export async function awaitMark(call: ClusterToolCall): Promise<boolean> {
   return exists();
 }
 
-/** Java Aeron's message, with a hint for those who pass a node's directory instead of its `cluster` folder. */
+/**
+ * Returns Java Aeron's message for a missing mark file. It adds a hint if the user has passed a node's directory
+ * instead of its `cluster` folder.
+ */
 export function noMarkText(call: ClusterToolCall): string {
   const directory = `${call.directory}/cluster`;
   const hint =

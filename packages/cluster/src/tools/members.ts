@@ -114,7 +114,10 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
-/** The member asks its leader. @returns undefined while it starts. */
+/**
+ * Asks the member for the states of all members, which it gets from its leader.
+ * @returns undefined while the member is starting.
+ */
 async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<KnownMember[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
   const answer = await askModule<'MemberRequest', OperatorResponseFields>(call, node, {
@@ -128,7 +131,10 @@ async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<Know
   return answer?.isDone ? JSON.parse(answer.text) : undefined;
 }
 
-/** What the answer of a Java member tells. Only a leader knows the positions of the others. */
+/**
+ * Derives the states of the members from the answer of a Java member. Only a leader knows the positions of the other
+ * members.
+ */
 function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
   const ownPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
   return [...activeMembers, ...passiveMembers].map((member): KnownMember => {
@@ -159,7 +165,7 @@ function rowOf(member: KnownMember): MemberRow {
   return { id, address, role, isLeader, isReachable, isInStep, ...amounts, ...code };
 }
 
-/** The addresses have the form that the other commands take. */
+/** Formats one member for people to read. The address is printed in the form that the other commands accept. */
 function readableLine({
   id,
   address,

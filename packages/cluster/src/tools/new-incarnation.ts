@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What `restore`, `force-new-cluster` and `salvage` share: they name the members that are to begin a new incarnation
- * with the data in a directory. The members do that at their next start, unless they hear the old cluster. See ADR 216.
+ * The code that `restore`, `force-new-cluster` and `salvage` share. These commands record which members are to begin a
+ * new incarnation with the data in a directory. The members begin it at their next start, unless they hear from the old
+ * cluster. See ADR 216.
  */
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
@@ -18,11 +19,14 @@ export interface NewIncarnation {
   readonly configuration: MemberConfiguration;
   /** The log is known to be committed up to here. */
   readonly logPosition: number;
-  /** No member has an address of the old cluster. So this may be a copy that runs beside it. */
+  /**
+   * Whether none of the members has an address of the old cluster. The new cluster may then be a copy that runs beside
+   * the old one.
+   */
   readonly isElsewhere?: boolean;
 }
 
-/** An incarnation whose only member is the one of the record. */
+/** Returns an incarnation with a single member: the member to which the given record belongs. */
 export function incarnationOfOne(
   { platform }: ClusterToolCall,
   { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
@@ -39,7 +43,12 @@ export function incarnationOfOne(
   };
 }
 
-/** It is one change of the record. @param editLog and `changes`: see `MemberFiles.change`. */
+/**
+ * Stores the new incarnation in the member's record, as a single change. For `editLog` and `changes`, see
+ * `MemberFiles.change`.
+ *
+ * @param editLog changes the recording log as a part of that change.
+ */
 export function prepareIncarnation(
   { platform }: ClusterToolCall,
   files: MemberFiles,
@@ -47,14 +56,18 @@ export function prepareIncarnation(
   editLog?: () => void,
   changes: Parameters<MemberFiles['change']>[0] = {},
 ): void {
-  // Configurations are ordered by their terms, and the log of a backup may end before the term of its members.
+  // Raise the member's term to the term of the configuration. Configurations are ordered by their terms, and the log of
+  // a backup may end before the term of its configuration.
   files.propose(configuration.termId, 0, platform.clock.epochMs());
   const forgotten = { incarnationId: undefined, stranger: undefined, repairCause: undefined, isRejoining: false };
   const origin = { sourceId, initialDiskIds: [], ...(isElsewhere && { copiedPosition: logPosition }) };
   files.change({ ...forgotten, ...changes, origin, configuration }, editLog);
 }
 
-/** @param recordingIds that of the log, and then those of the snapshots. */
+/**
+ * Replaces all entries of the recording log.
+ * @param recordingIds the recording id of the log, followed by the recording ids of the snapshots.
+ */
 export function replaceEntries(
   { recordingLog }: MemberFiles,
   snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
@@ -62,7 +75,8 @@ export function replaceEntries(
   [logId = -1, ...snapshotIds]: readonly number[],
 ): void {
   recordingLog.truncate(Number.NEGATIVE_INFINITY, 0);
-  // The module's entry comes last, and completes the set.
+  // The order is reversed so that the consensus module's snapshot comes last, because its entry completes a set of
+  // snapshots.
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     const { leadershipTermId, termBaseLogPosition, logPosition, timestamp, serviceId } = snapshot;
     const recordingId = snapshotIds[index] ?? -1;

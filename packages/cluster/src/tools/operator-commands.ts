@@ -66,7 +66,10 @@ export function changeMembers(action: MemberRequest['action']) {
   };
 }
 
-/** It is no error, because the name of a pod resolves only when the pod runs. */
+/**
+ * Prints a warning if the host name of the address does not resolve. That is not an error, because the name of a pod
+ * resolves only while the pod runs.
+ */
 async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise<void> {
   const host = memberAt(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
@@ -80,7 +83,10 @@ async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise
   }
 }
 
-/** Says what became of the request, also if the command is interrupted or the member does not answer. */
+/**
+ * Sends a request to the member, and prints its outcome, even if the command is interrupted or the member does not
+ * answer.
+ */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   call: ClusterToolCall,
   name: Name,

@@ -5,7 +5,10 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import type { ClusterToolCall } from './tool-call.ts';
 
-/** All parts share one thread, so a slow disk or service must not look like a dead client. */
+/**
+ * The timeouts are long because all parts share one thread. Otherwise a slow disk or service would look like a dead
+ * client.
+ */
 const DEFAULTS = {
   'aeron.archive.protect.recordings': 'true',
   'aeron.term.buffer.sparse.file': 'true',
@@ -43,7 +46,8 @@ export async function withOwnArchive<Result>(
   const server = await ArchivingMediaDriver.launch({
     errorHandler,
     properties,
-    environment: {}, // on the machine of a member it has the ports and directories of that member
+    // Ignore the environment, because on a member's machine it holds the ports and directories of that member.
+    environment: {},
     driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, notice: (_stream, text) => print(text) },
     archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, notice: print },
   });

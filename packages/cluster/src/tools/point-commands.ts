@@ -13,10 +13,10 @@ import { whileStopped } from './mark-files.ts';
 import { scratchDirectoryOf } from './own-archive.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
-/** Sockets, syncs and signals get their turn after this many steps, or this many bytes. */
+/** A task yields to the event loop after this many steps or bytes, so that sockets, syncs and signals are served. */
 const STEPS_PER_TURN = 32;
 const TURN_LENGTH = 4 * 1024 * 1024;
-/** After this many turns without a byte, the task sleeps between its steps. */
+/** After this many turns of the event loop without progress, the task sleeps between its steps. */
 const BUSY_TURNS = 100;
 const IDLE_MS = 20;
 
@@ -99,12 +99,15 @@ export function* prune(
 function existingBackup({ directory, platform }: ClusterToolCall): BackupDirectory {
   const backup = new BackupDirectory(platform.files, directory).load();
   if (backup.nextId === 1) {
-    choosePoint(backup, {}); // it throws the error that a restore gives
+    choosePoint(backup, {}); // there is no point, so this throws the same error as a restore would
   }
   return backup;
 }
 
-/** Opens the backup for reading. The mirror of a `ClusterBackup` is first made into a point in a scratch directory. */
+/**
+ * Opens the backup for reading. If the directory is the mirror of a `ClusterBackup`, it is first converted to a restore
+ * point in a scratch directory.
+ */
 export async function withBackup<Result>(
   call: ClusterToolCall,
   target: RestoreTarget,
@@ -138,19 +141,28 @@ export async function withBackup<Result>(
   }
 }
 
-/** For a directory with restore points. @throws ConfigurationError. */
+/**
+ * Refuses the option `--archive-dir`, which does not apply to a directory of restore points.
+ * @throws ConfigurationError.
+ */
 export function refuseArchiveDirectory(directory: string, settings: ClusterToolCall['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
     throw new ConfigurationError(`only a member or a mirror has an --archive-dir: directory=${directory}`);
   }
 }
 
-/** With `--json`, standard output has only results. */
+/**
+ * Creates a progress display. It prints through `printRefusal`, so that with `--json` standard output holds only
+ * results.
+ */
 export function progressOf({ platform, printRefusal }: ClusterToolCall): Progress {
   return new Progress(platform.clock, printRefusal);
 }
 
-/** Runs a task at full speed while bytes move. `DISK_STEP` waits for nothing, and `IDLE` for a long time. */
+/**
+ * Runs a task, at full speed as long as it makes progress. After a `DISK_STEP` the task continues at once. While it
+ * yields `IDLE`, the sleeps between its steps are longest.
+ */
 export async function runPointTask<Result>(
   { platform: { scheduler }, signal }: ClusterToolCall,
   task: Task<Result>,

@@ -25,7 +25,7 @@ export function printRecordingLog({ platform, directory, print }: ClusterToolCal
   return EXIT_SUCCESS;
 }
 
-/** Fails if there is nothing to do, as Java Aeron does. */
+/** Sorts the entries of recording.log. As in Java Aeron, the command fails if there is nothing to sort. */
 export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
   const {
     directory,
@@ -57,7 +57,7 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
     syncFile(files, `${path}.bak`);
     if (snapshots === undefined) {
       for (const name of files.list(directory).filter((each) => COPY_NAMES.some((copy) => copy === each))) {
-        files.deleteFile(`${directory}/${name}`); // they would restore the file
+        files.deleteFile(`${directory}/${name}`); // these copies would restore recording.log
       }
       files.deleteFile(path);
     } else {
@@ -152,7 +152,8 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
     call.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;
   }
-  // Only a member that ends together with its cluster stores where its last term ends.
+  // Check that the log ends at the snapshot. A member stores the end of its last term only if it has shut down together
+  // with its cluster.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =

@@ -98,7 +98,10 @@ function* repairFile(
   return { repaired, left };
 }
 
-/** First the restore points of the member's own incarnation, and then all. */
+/**
+ * Returns the sources to try, in order: first the restore points of the member's own incarnation, and then all restore
+ * points.
+ */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
@@ -113,7 +116,10 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCall
   ];
 }
 
-/** The log has all that was appended after these snapshots, so the member can write that again by itself. */
+/**
+ * Returns the lists of files in the newest snapshots of the services. Later appends need no repair: they are in the
+ * log, so the member can write them again by itself.
+ */
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolCall): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
     const problem = `expected the cluster directory of a member, which has the file ${RECORDING_LOG_NAME}`;
@@ -136,7 +142,10 @@ function newestFileLists({ directory, platform: { files }, settings }: ClusterTo
   });
 }
 
-/** The mark file of a directory that was copied names the original, which must stay as it is. */
+/**
+ * Returns the directory of the services. If the mark file names another cluster directory, that is ignored: this
+ * directory is then a copy, and the original must not be changed.
+ */
 async function servicesDirectory(call: ClusterToolCall): Promise<string> {
   const { files } = call.platform;
   const named = (await awaitMark(call)) ? readMark(call).header.servicesClusterDir : '';

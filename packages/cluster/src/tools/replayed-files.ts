@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The files of a replayed service. It reads what its snapshot names from the member, and appends to a scratch
- * directory.
+ * The files of a replayed service. The parts that its snapshot lists are read from the member's files. New appends go
+ * to a scratch directory.
  */
 
 import { readAroundBadSectors } from '@aeron/archive/internal';
@@ -15,7 +15,10 @@ import { ServiceFiles } from '../service/service-files.ts';
 export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /** Has what the replay has appended to each file, after a hole for the listed part. */
+  /**
+   * Holds what the replay has appended. Each of its files begins with a hole in place of the part that the snapshot
+   * lists.
+   */
   readonly #appended: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';
@@ -43,7 +46,11 @@ export class ReplayedFiles {
     });
   }
 
-  /** @param directory has the files of the member. @param readFile reads those of a restore point instead. */
+  /**
+   * Adds the files that a snapshot lists.
+   * @param directory the directory with the member's files.
+   * @param readFile if given, reads the files from a restore point instead.
+   */
   begin(directory: string, listed: readonly ListedFile[], readFile?: ReadFile): void {
     this.#readFile = readFile;
     this.#directory = directory;

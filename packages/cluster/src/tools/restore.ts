@@ -20,7 +20,7 @@ import type { ClusterToolCall } from './tool-call.ts';
 
 export interface OpenPoint {
   readonly backup: BackupDirectory;
-  /** Its log ends with the last entry that is restored. */
+  /** The restore point. Its log ends with the last entry that is to be restored. */
   readonly point: RestorePoint;
   readonly reader: PointReader;
 }
@@ -35,7 +35,8 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
   const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = contentsOf(target);
   if (existing !== undefined) {
-    // It deletes nothing itself, because the interrupted command may have had another archive directory.
+    // The remains of an interrupted restore are not deleted automatically, because that restore may have used another
+    // archive directory.
     const record = readNewestCopy(files, clusterDirectory);
     throw new AeronError(
       'FILE_ACCESS',
@@ -92,8 +93,8 @@ async function writeMember(
   const onError = (error: Error): void => call.print(error.message);
   const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
   try {
-    // Mark the directory as incomplete first, by an origin without members. Otherwise a member would bootstrap a new
-    // cluster after an interrupted restore.
+    // First mark the directory as incomplete, by storing an origin without members. Otherwise a member would bootstrap
+    // a new cluster after an interrupted restore.
     memberFiles.change({ origin: { sourceId: 1, initialDiskIds: [] } });
     await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
@@ -115,8 +116,11 @@ async function writeMember(
 }
 
 /**
- * @param named the address of each member, or one value of `aeron.cluster.members`. None for the members of the backup.
- * @throws AeronError if neither names the members; ConfigurationError.
+ * Returns the members of the restored cluster.
+ *
+ * @param named the address of each member, or a single value in the format of `aeron.cluster.members`. If it is empty,
+ * the members of the backup are used.
+ * @throws AeronError if neither `named` nor the backup has the members; ConfigurationError.
  */
 function membersToRestore(
   { directory }: ClusterToolCall,
@@ -141,14 +145,20 @@ function membersToRestore(
   return configuration;
 }
 
-/** Each machine computes it for itself. The time of the last term tells the logs of different clusters apart. */
+/**
+ * Computes the id of the restored data. Each machine computes it separately, and gets the same id for the same data.
+ * The timestamp of the last term distinguishes the logs of different clusters.
+ */
 function sourceIdOf({ logPosition, terms }: PointReader, { changeTermId, members }: MemberConfiguration): number {
   const { leadershipTermId, timestamp } = terms.at(-1) ?? {};
   const voters = members.map(({ id, role }) => [id, role]);
   return crc32(JSON.stringify([logPosition, leadershipTermId, timestamp, changeTermId, voters])) + 1;
 }
 
-/** The root of a new file system counts as empty. */
+/**
+ * Lists the contents of both target directories. It ignores `lost+found`, so that the root of a new file system counts
+ * as empty.
+ */
 function contentsOf({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
   return [archiveDirectory, clusterDirectory].flatMap((directory) =>
     (files.kind(directory) === 'none' ? [] : files.list(directory))

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `salvage`: a member that no other can repair goes on with its newest intact snapshots, and the intact log after them.
- * It copies these to new recordings, and then changes the record in one step. See ADR 263.
+ * `salvage`: lets a member that no other member can repair continue from its newest intact snapshots, and the intact
+ * log after them. The command copies these to new recordings, and then changes the member's record in one step. See ADR
+ * 263.
  */
 import {
   type ArchivedRecording,
@@ -33,7 +34,7 @@ import {
 import { archiveDirectoryOf } from './stored-log.ts';
 import { type ClusterToolCall, runDiskTask } from './tool-call.ts';
 
-/** For the catalog and the commit files. */
+/** Extra disk space for the catalog and the commit files, in bytes. */
 const SPARE_LENGTH = 128 * 1024;
 const NOTHING_LEFT = `${REMEDIES.RESTORE}. ${REMEDIES.BOOTSTRAP}`;
 
@@ -42,7 +43,7 @@ class Wreck {
   readonly archiveDirectory: string;
   readonly entries: readonly RecordingLogEntry[];
   readonly log: ArchivedRecording;
-  /** One sentence for each damage that a read has met. */
+  /** One sentence for each instance of damage that reading has found. */
   readonly findings = new Set<string>();
   readonly #recordings: ReadonlyMap<number, ArchivedRecording>;
 
@@ -63,7 +64,8 @@ class Wreck {
         `the archive does not have the log of this member: path=${this.archiveDirectory}. ${elsewhere}. ${NOTHING_LEFT}`,
       );
     }
-    // Without its commit file a recording can't be verified, and a copy would give its damage right checksums.
+    // Without its commit file, a recording can't be verified. Copying it would give valid checksums to any damaged
+    // data.
     const unverified = this.oldRecordingIds.filter(
       (id) =>
         this.entries.some((each) => each.isValid && each.recordingId === id) &&
@@ -75,7 +77,10 @@ class Wreck {
     this.log = log;
   }
 
-  /** Those that the record names, and the copies that an interrupted salvage has made of them. */
+  /**
+   * The ids of the recordings that the member's record names, and of any copies of them that an interrupted salvage has
+   * made.
+   */
   get oldRecordingIds(): number[] {
     const named = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
@@ -107,7 +112,7 @@ class Wreck {
 
 type Snapshot = RecordingLogEntry & { readonly recording: ArchivedRecording };
 
-/** What is kept. The reader has stopped at the end of the last intact entry. */
+/** The snapshots and the log that the salvage keeps. The reader has stopped at the end of the last intact entry. */
 interface Remains {
   readonly snapshots: readonly Snapshot[];
   readonly reader: SnapshotAndLogReader;
@@ -157,7 +162,10 @@ function* findRemains(wreck: Wreck): Task<Remains> {
   return remains.reader.terms.length > 0 ? remains : refuseAll(wreck);
 }
 
-/** An older start needs the same log and more, so it never gets further. */
+/**
+ * Finds the newest intact set of snapshots. An older set can't get further, because it needs the same part of the log,
+ * and more.
+ */
 function newestIntactStart(wreck: Wreck): Remains {
   const { entries, log } = wreck;
   const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
@@ -174,7 +182,11 @@ function newestIntactStart(wreck: Wreck): Remains {
     : refuseAll(wreck);
 }
 
-/** A file that this user may not open must not be given up. @throws the error, unless it means damage. */
+/**
+ * Returns the message of an error that means damage. Other errors must not lead to giving data up: for example, this
+ * user may just lack the permission to open a file.
+ * @throws the error, unless it means damage.
+ */
 function damageOf(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);
   if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
@@ -211,7 +223,10 @@ function describeRemains(
   print(`A backup whose newest point is beyond logPosition=${logPosition} loses less. list-points shows that.`);
 }
 
-/** @returns the id of the new log, and then those of the snapshots. */
+/**
+ * Copies the intact log and snapshots to new recordings.
+ * @returns the recording id of the new log, followed by those of the snapshots.
+ */
 function copyRemains(
   { platform: { files } }: ClusterToolCall,
   wreck: Wreck,

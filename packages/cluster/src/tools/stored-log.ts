@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The committed log and the snapshots in the files of a member or a backup. It only reads, so the member may run. */
+/**
+ * Reads the committed log and the snapshots from the files of a member or a backup. It changes nothing, so the member
+ * may be running.
+ */
 import { type StoredMessage, type StoredRecording, storedRecordings } from '@aeron/archive/internal';
 import { AeronError, type Files } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
@@ -17,7 +20,7 @@ import type { ClusterToolCall } from './tool-call.ts';
 export interface ReplayStart {
   readonly logPosition: number;
   readonly time: number;
-  /** Undefined at the start of the first log. */
+  /** Reads the snapshot. Undefined at the start of the first log, where there is no snapshot. */
   readonly readSnapshot:
     | (() => StoredSnapshot & { readonly filesDirectory: string; readonly readFile?: ReadFile })
     | undefined;
@@ -29,7 +32,10 @@ export class StoredLog {
   /** The cluster directory of the member. Undefined for a directory of restore points. */
   readonly clusterDirectory: string | undefined;
   readonly #log: StoredRecording;
-  /** Infinity for a backup that still grows. It copies only what is committed. */
+  /**
+   * The end of the committed log. It is Infinity for a backup that still grows, because a backup copies only committed
+   * entries.
+   */
   readonly #endPosition: number;
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no log; FILE_ACCESS. */
@@ -42,7 +48,7 @@ export class StoredLog {
       this.#endPosition = log.stopPosition;
       return;
     }
-    // `serve` and `aeron-cluster node` each keep the cluster directory within that of the member.
+    // `serve` and `aeron-cluster node` each keep the cluster directory in a subfolder of the member's directory.
     const directory = [`${given}/cluster`, `${given}/aeron-cluster`, given].find(
       (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
     );
@@ -51,7 +57,7 @@ export class StoredLog {
       throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
     }
     this.clusterDirectory = directory;
-    // The record of a backup names no member.
+    // Leave out the record of a backup, which is recognised by having no member id.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
     );
@@ -86,7 +92,10 @@ export class StoredLog {
     this.#log = log;
   }
 
-  /** The newest start that is not after the position. @throws AeronError INVALID_ARGUMENT if that is not retained. */
+  /**
+   * Returns the newest start that is not after the position.
+   * @throws AeronError INVALID_ARGUMENT if the position is no longer retained.
+   */
   startFor(logPosition: number): ReplayStart {
     const start = this.starts.findLast((each) => each.logPosition <= logPosition);
     if (start === undefined) {
@@ -101,7 +110,10 @@ export class StoredLog {
   }
 }
 
-/** The recordings of a member. Unless its archive is named, it is looked for in the usual places. */
+/**
+ * Returns the recordings of a member. If `archiveDirectory` is undefined, the archive is searched for in the usual
+ * places.
+ */
 export function recordingsOf(
   files: Files,
   directory: string,
@@ -121,7 +133,7 @@ export function archiveDirectoryOf(files: Files, directory: string, named: strin
   return archivePlacesOf(files, directory, named).find((place) => storedRecordings(files, place));
 }
 
-/** A point, and the earlier ones as far back as the log has no gap. */
+/** Returns the starts and the log of a restore point, joined with earlier points as far back as the log has no gap. */
 function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   const last = choosePoint(backup, { pointId });
   const chain = [last];

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The command `backup`: the attempts to take a point, and what a following backup does after its first one. */
+/**
+ * The command `backup`. It makes attempts to take a restore point. With `--follow`, it keeps copying after the first
+ * point.
+ */
 import { findOwnAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
 import {
@@ -23,10 +26,16 @@ import { ownDriverOptions } from './own-archive.ts';
 import { progressOf, prune, runPointTask } from './point-commands.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
-/** An attempt that has added parts before it failed counts a quarter, because the next one has less to do. */
+/**
+ * The command gives up after this many attempts. A failed attempt that has added parts counts only as a quarter,
+ * because the next attempt has less to do.
+ */
 const MAX_ATTEMPTS = 3;
 const USEFUL_ATTEMPT = 0.25;
-/** A following backup stores the log each second. That time grows with the parts since the snapshot, to bound them. */
+/**
+ * With `--follow`, the backup stores the new log once a second. The interval grows with the number of parts since the
+ * snapshot, which limits that number.
+ */
 const MIN_STORE_INTERVAL_NS = 1e9;
 const STORE_INTERVAL_PER_PART_NS = 10e6;
 const LAST_STORE_LIMIT_NS = 2e9;
@@ -84,7 +93,10 @@ class BackupRun {
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #memory: RunMemory = { pointId: undefined, failedBridgeCount: 0 };
   #hasPoint = false;
-  /** The member of the last attempt. It is asked last, because it may be down. */
+  /**
+   * The endpoint of the member that the last attempt used. The next attempt asks this member last, because it may be
+   * down.
+   */
   #lastEndpoint: string | undefined;
 
   constructor(call: ClusterToolCall, dependencies: TakerDependencies) {
@@ -101,7 +113,8 @@ class BackupRun {
         await this.#attempt(count);
         return EXIT_SUCCESS;
       } catch (error) {
-        // Another attempt would add another point, and so push an older one out.
+        // The point exists already, so don't retry. Another attempt would add a second point, and so push an older
+        // point out.
         if (this.#hasPoint && !follows && !call.signal.aborted) {
           return fail(call, `the point is complete, but the pruning has failed: ${toError(error).message}`);
         }
@@ -134,7 +147,10 @@ class BackupRun {
     return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
   }
 
-  /** Each attempt begins with another member, so that one which answers but can't deliver does not block the backup. */
+  /**
+   * Makes one attempt to take a point. Each attempt begins with a different member, so that a member that answers but
+   * can't deliver does not block the backup.
+   */
   async #attempt(count: number): Promise<void> {
     const call = this.#call;
     const { backup, config, follows } = this.#dependencies;
@@ -164,7 +180,10 @@ class BackupRun {
     await runPointTask(call, prune(call, backup));
   }
 
-  /** It asks for snapshots after the interval, and sooner if the log has grown by a segment. */
+  /**
+   * Keeps the backup up to date. It asks for new snapshots after the configured interval, or sooner if the log has
+   * grown by a segment.
+   */
   async #follow(taker: PointTaker, first: RestorePoint): Promise<void> {
     const call = this.#call;
     const { backup, config, platform } = this.#dependencies;
@@ -194,7 +213,10 @@ class BackupRun {
   }
 }
 
-/** For the short steps that save the work when the command is stopped. */
+/**
+ * Returns a copy of the call that can't be aborted. It is for the short steps that save the work after the command was
+ * stopped.
+ */
 function unstoppable(call: ClusterToolCall): ClusterToolCall {
   return { ...call, signal: new AbortController().signal };
 }

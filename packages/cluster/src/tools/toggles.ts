@@ -14,12 +14,12 @@ import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
-/** These releases of Java Aeron never take VALIDATE_RECORDING_LOG out of their toggle. */
+/** These releases of Java Aeron never reset their toggle after VALIDATE_RECORDING_LOG. */
 const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
 const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 
 export interface ToggleRow {
-  /** Only the leader takes the actions of the cluster toggle. */
+  /** The action to request. Only the leader carries out the actions of the cluster toggle. */
   readonly action: keyof typeof VALUES;
   /** The state in which the module takes the action. Default ACTIVE. */
   readonly during?: ModuleState;

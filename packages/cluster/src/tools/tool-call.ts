@@ -59,7 +59,7 @@ export async function waitFor<Result>(
     if (result !== undefined || platform.clock.nanoTime() >= deadlineNs) {
       return result;
     }
-    signal.throwIfAborted(); // `delay` only ends early
+    signal.throwIfAborted(); // on an abort, `delay` returns early but does not throw
     await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
   }
 }
@@ -99,10 +99,12 @@ export async function runDiskTask<Result>({ platform, signal }: ClusterToolCall,
   }
 }
 
-/** `NAME` or `@SCOPE/NAME`, without the dot of a file name. */
+/** Matches a package name, `NAME` or `@SCOPE/NAME`. It allows no dot, so that file names don't match. */
 const PACKAGE_NAME = /^(@[\w-]+\/)?[\w-]+$/;
 
-/** An argument names a file, or else an installed package such as `@aeron/topics`. */
+/**
+ * Resolves an argument that names a service's module: either a file, or an installed package such as `@aeron/topics`.
+ */
 export function serviceModuleOf({ platform: { files } }: ClusterToolCall, argument: string): string {
   return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
 }

@@ -117,8 +117,8 @@ async function runServices(
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
           isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        // The service replays a whole log, so it is behind on purpose. No client waits for it, so its pauses do not
-        // matter.
+        // Suppress the notices about lag and pauses. The service replays a whole log, so it is expected to be behind,
+        // and no client waits for it.
         notice: (text) => (/behind the committed log| has paused for /.test(text) ? undefined : call.print(text)),
       });
       container.closed.catch((error) => failure.abort(error));
@@ -153,7 +153,7 @@ async function replayToServices(
   const wait = (probe: () => unknown): Promise<unknown> =>
     waitFor(call, Number.POSITIVE_INFINITY, () => {
       while (link.poll(router) > 0) {
-        // Timers and messages that the services ask for are in the log already.
+        // Ignore the timers and messages that the services ask for, because they are in the log already.
       }
       return probe();
     });
@@ -178,7 +178,7 @@ async function replayToServices(
       logChannel: ChannelUri.addSessionId(replayChannel, image.sessionId),
     });
     await wait(() => acks.take());
-    subscription.close(); // it has held the replay at its start until all services joined
+    subscription.close(); // This subscription has held the replay at its start until all services had joined.
   }
   let hasEnded = false;
   void Promise.allSettled(containers.map(({ closed }) => closed)).then(() => {

@@ -10,9 +10,9 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ClusterRole, SessionCloseReason } from '../../state/service-log-state.ts';
 
 /**
- * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members
- * apply what is committed. Its messages begin with an SBE message header whose schema id is not the cluster's (111).
- * Buffers are valid only during a call.
+ * Code that runs inside the consensus module, in place of services. The leader's extension decides what goes into the
+ * log, and the extensions of all members apply what is committed. An extension's messages begin with an SBE message
+ * header whose schema id is not the cluster's (111). Buffers are valid only during a call.
  *
  * No callback may wait. An error ends the member, except in `onIngressMessage` and `onTakeSnapshot`.
  *
@@ -22,10 +22,10 @@ export interface ConsensusModuleExtension {
   /** The member starts. @param snapshot the messages of `onTakeSnapshot`; undefined without a snapshot. */
   onStart?(control: ConsensusModuleControl, snapshot: readonly Buffer[] | undefined): void;
   /**
-   * The leader has received a message. Anybody can send one, so check it, and do not change the replicated state here.
-   * The authenticator does not guard this call: anybody who reaches the ingress channel can send such a message.
+   * The leader has received a message. The authenticator does not guard this call, so anybody who reaches the ingress
+   * channel can send such a message. Check the message, and do not change the replicated state here.
    *
-   * @returns false to get the same message again, as when `append` has no room.
+   * @returns false to get the same message again, for example when `append` has no room.
    */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean;
   /** A message of `append` is committed. Called on every member, also on the leader. */
@@ -63,8 +63,8 @@ export interface ConsensusModuleControl {
   readonly authorisationService: AuthorisationService;
   readonly commitPositionCounterId: number;
   /**
-   * The clock of this member, in the cluster's time unit. Put it into a message before the replicated state depends on
-   * it.
+   * The time on this member's clock, in the cluster's time unit. Members have different clocks, so the replicated state
+   * may use a time only after it has gone through the log in a message.
    */
   time(): number;
   /**
@@ -82,8 +82,8 @@ export interface ConsensusModuleControl {
    */
   send(clusterSessionId: number, message: Uint8Array): boolean;
   /**
-   * The principal of an open session; undefined without such a session. Empty if the module has an authenticator
-   * and has loaded the session from a snapshot.
+   * The principal of an open session, or undefined if there is no such session. The principal is empty if the module
+   * has an authenticator and has loaded the session from a snapshot.
    */
   principalOf(clusterSessionId: number): Uint8Array | undefined;
   /** Closes a session. `onSessionClosed` follows, through the log. */

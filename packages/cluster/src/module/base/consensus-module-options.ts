@@ -23,8 +23,9 @@ import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 /** The options that are code, not data. */
 export interface ConsensusModuleDependencies extends ServerDependencies {
   /**
-   * The module runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
-   * blocks the loop, or as `invoked`: then nothing runs until the application calls `module.invoker.invoke()`.
+   * How the module runs in the calling thread. As `guest` (the default), it shares the thread's event loop. As `owner`,
+   * it is faster but blocks the event loop. As `invoked`, it runs only when the application calls
+   * `module.invoker.invoke()`.
    */
   readonly callingThread?: ThreadUse | 'invoked';
   /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */

@@ -48,7 +48,7 @@ export class ControlToggle {
     }
   }
 
-  /** A request for a snapshot stays in the counter until `release`, so that tools see when the snapshot really ends. */
+  /** Keeps a snapshot request in the counter until `release`, so that tools see when the snapshot really ends. */
   hold(): void {
     this.#isHeld = this.#counter.get() === ACTIONS.SNAPSHOT;
   }
@@ -66,7 +66,10 @@ export class ControlToggle {
     this.#counter.set(INACTIVE);
   }
 
-  /** Asks as a tool would. @returns false if the member does not lead, or is busy with another request. */
+  /**
+   * Requests an action in the same way as a tool does.
+   * @returns false if the member does not lead, or is busy with another request.
+   */
   tryRequest(action: ControlAction): boolean {
     return this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
   }

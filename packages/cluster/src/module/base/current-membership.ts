@@ -30,20 +30,20 @@ export class CurrentMembership {
     return this.members.filter(({ id }) => id !== this.memberId);
   }
 
-  /** The members that can lead. Clients need no others. */
+  /** The members that can lead. Clients need to know only these. */
   get votingMembers(): readonly ClusterMember[] {
     return this.members.filter(({ id }) => this.voters.ids.includes(id));
   }
 
   /**
-   * The members by which a repair counts its quorums. A standby counts itself, because it may have been promoted and
-   * have voted before it lost its disk.
+   * The members among which a repair counts its quorums: the other voters and this member. Even a standby counts
+   * itself, because it may have been promoted and have voted before it lost its disk.
    */
   get repairIds(): readonly number[] {
     return [...this.voters.otherIds, this.memberId].sort((left, right) => left - right);
   }
 
-  /** @throws AeronError CLUSTER if it has been removed meanwhile. */
+  /** Returns the member with this id. @throws AeronError CLUSTER if that member has been removed meanwhile. */
   get(memberId: number): ClusterMember {
     const member = this.members.find(({ id }) => id === memberId);
     if (member === undefined) {
@@ -65,7 +65,7 @@ export class CurrentMembership {
   }
 
   /**
-   * Stores a configuration, with the later addresses that `withMovesOf` keeps.
+   * Stores a configuration. Addresses that are newer in the present configuration are kept; see `withMovesOf`.
    *
    * @param editLog see `MemberFiles.change`.
    */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an extension, and stands in for the services towards the consensus rules.
+ * Runs an extension. It also answers the consensus rules in place of the services.
  *
- * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so
- * there the host subscribes to it.
+ * The extension sees the committed log. A follower reads the log anyway, and passes each entry on. A leader does not
+ * read its own log, so on a leader this host subscribes to the log.
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
@@ -83,9 +83,9 @@ export class ExtensionHost {
   }
 
   /**
-   * Opens the extension's session, on the response stream that a service would have.
+   * Opens the extension's archive session. It uses the response stream that a service would otherwise use.
    *
-   * @param own the module's session.
+   * @param own the consensus module's archive session.
    */
   *connectArchive(own: ArchiveSession): Task<void> {
     const { aeron, config, onError, platform } = this.#dependencies;
@@ -133,7 +133,7 @@ export class ExtensionHost {
       this.#ackPosition = effect.logPosition;
     } else if (effect.type === 'closeLog') {
       while (this.#readOwnLog(effect.commitPosition) > 0) {
-        // The next log begins at the commit position.
+        // The rest of the committed log must be read now, because the next log begins at the commit position.
       }
       const position = this.#ownLog?.position ?? effect.commitPosition;
       assert(
@@ -147,7 +147,10 @@ export class ExtensionHost {
     }
   }
 
-  /** An error concerns only this message: a client must not be able to end the leader. */
+  /**
+   * Passes a client's message to the extension. An error is reported and affects only this message, because a client
+   * must not be able to end the leader.
+   */
   onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
     try {
       return this.#extension.onIngressMessage(buffer, offset, length, header) === false
@@ -202,7 +205,10 @@ export class ExtensionHost {
   }
 }
 
-/** The state of the extension may differ from that on other members now. */
+/**
+ * Builds the error that ends the member after its extension has failed. The extension's state may now differ from its
+ * state on other members.
+ */
 function failure(cause: unknown): AgentTerminationError {
   return new AgentTerminationError(`the extension has failed: ${toError(cause).message}`, { cause });
 }

@@ -111,7 +111,10 @@ export class LogPublisher {
     return logPosition;
   }
 
-  /** Claims space first, because these entries contain their own end position. */
+  /**
+   * Claims space for an entry before it is written. Some entries need that, because they contain their own end
+   * position.
+   */
   #tryClaim(length: number): number | undefined {
     let result = ADMIN_ACTION;
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {

@@ -94,7 +94,10 @@ export class RuleEvents {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
-  /** The state as of the last effect. The view already shows the end of the step. */
+  /**
+   * The election state as of the last effect. The view can't supply it, because the view already shows the state at the
+   * end of the step.
+   */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 

@@ -21,7 +21,7 @@ export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;
   readonly policy: MemberPolicy;
   readonly platform: Platform;
-  /** Invoked by the agent. */
+  /** The Aeron client. The module's agent runs its conductor through an invoker. */
   readonly aeron: Aeron;
   readonly clusterClock: ClusterClock;
   readonly recordingLog: RecordingLog;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The acknowledgements of the services. Each service numbers its own, and those with the same number belong together. A
- * service acknowledges when it has loaded its state, joined a log, taken a snapshot, and terminated.
+ * The acknowledgements of the services. Each service numbers its acknowledgements, and the acknowledgements of all
+ * services with the same number belong together. A service acknowledges when it has loaded its state, joined a log,
+ * taken a snapshot, and terminated.
  *
  * @source aeron-cluster/ServiceAck
  */
@@ -11,7 +12,10 @@ export interface ServiceAck {
   readonly serviceId: number;
   readonly ackId: number;
   readonly logPosition: number;
-  /** Recording of a snapshot, client id of the service when it has started, -1 if it failed or there is none. */
+  /**
+   * The recording id after a snapshot, or the service's client id after its start. It is -1 after a failure, or if no
+   * id applies.
+   */
   readonly relevantId: number;
 }
 
@@ -25,11 +29,14 @@ export interface CommonAck {
 export interface WrittenSnapshot {
   readonly serviceId: number;
   readonly logPosition: number;
-  /** -1 if it has failed. */
+  /** The recording of the snapshot, or -1 if the snapshot has failed. */
   readonly recordingId: number;
 }
 
-/** A service begins a snapshot only when its last one is written, so it is at most two ahead of another service. */
+/**
+ * The number of written snapshots to remember for each service. A service begins a snapshot only when its previous one
+ * is written, so it is at most two snapshots ahead of another service.
+ */
 const KEPT_SNAPSHOTS = 4;
 
 export class ServiceAcks {
@@ -39,7 +46,7 @@ export class ServiceAcks {
   #nextAckId = 0;
   /** The number of expected acknowledgements that nobody waits for any more. */
   #abandonedCount = 0;
-  /** Whether a task takes the next one. */
+  /** Whether a task is waiting for the next acknowledgement. Nobody else may take it then. */
   isAwaited = false;
 
   constructor(serviceCount: number) {
@@ -59,7 +66,11 @@ export class ServiceAcks {
     }
   }
 
-  /** @returns the recording of a snapshot in the background; -1 if it has failed, and undefined while it is written. */
+  /**
+   * Looks up a snapshot that a service writes in the background.
+   *
+   * @returns its recording id; -1 if it has failed, and undefined while it is still being written.
+   */
   writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
     return this.#written[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
   }
@@ -98,7 +109,7 @@ export class ServiceAcks {
 
   #takeNext(): CommonAck | undefined {
     if (this.#queues[0]?.length === 0) {
-      return undefined; // nearly each pass ends here, without garbage
+      return undefined; // nearly every pass ends here, without allocating
     }
     const heads = this.#queues.map(([head]) => head);
     const acks = heads.filter((head) => head !== undefined);
@@ -118,7 +129,10 @@ export class ServiceAcks {
   }
 }
 
-/** The state of the services is unknown now, so the member must end. */
+/**
+ * Builds the error for an unexpected acknowledgement. The state of the services is then unknown, so the member must
+ * end.
+ */
 function invalid({ serviceId, ackId, logPosition }: ServiceAck, problem: string): AgentTerminationError {
   const details = `serviceId=${serviceId} ackId=${ackId} logPosition=${logPosition}`;
   return new AgentTerminationError(`unexpected acknowledgement of a service: ${details}: ${problem}`);

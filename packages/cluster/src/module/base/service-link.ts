@@ -26,8 +26,9 @@ import { isReaderId } from '../../state/session-owner.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
- * A block of this length fits a message even at the shortest term length. Queries of readers leave about this much of
- * the stream free, so that a standby can always tell its services to join the log of the next leader.
+ * Long payloads are split into chunks of this length, which fit into a message even with the shortest term length. The
+ * queries of a standby's readers leave about this much of the stream free, so that the standby can always tell its
+ * services to join the log of the next leader.
  */
 const CHUNK_LENGTH = 4096;
 
@@ -47,19 +48,22 @@ export type ServiceRequestHandlers = Pick<
   readonly onServiceMessage: (serviceId: number, buffer: AtomicBuffer, offset: number, length: number) => void;
 };
 
-/** Tools use the streams of the services. */
+/** The handlers for requests from tools, which arrive on the same stream as the requests of the services. */
 export type ToolRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
   'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'
 >;
 
-/** Gets what the services tell admission. */
+/** Receives the services' cost reports and validation results, which admission needs. */
 export interface CostListener {
   onCosts(costs: ServiceCostsFields): void;
   onValidated(clusterSessionId: number, queryId: number, isAccepted: boolean): void;
 }
 
-/** Only an active member serves clients. Without these handlers, the messages for them are dropped. */
+/**
+ * The handlers for service messages that concern clients. Only an active member serves clients, and has these handlers.
+ * Without them, such messages are dropped.
+ */
 interface ClientHandlers {
   readonly costListener: CostListener;
   /** A service closes the session of a reader at this standby. */
@@ -71,7 +75,10 @@ export type ServiceRouter = SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly
 export class ServiceLink {
   /** Whether all services report what their work costs. Java services do not. */
   reportsCosts = false;
-  /** What the service can do. With several services both stay false, because a message does not name its service. */
+  /**
+   * The capabilities of the service. If there are several services, both stay false, because a client's message does
+   * not say which service it is for.
+   */
   traits = { validates: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
   readonly prices = new Map<number, number>();
@@ -88,7 +95,7 @@ export class ServiceLink {
     (buffer, offset, length) =>
       this.#router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
   );
-  /** Messages that the services must get, in order. */
+  /** The posted messages that have not been sent yet, in order. */
   readonly #unsent: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
   readonly #readerServiceIds = new Set<number>();
@@ -154,7 +161,7 @@ export class ServiceLink {
             : handlers.CloseSession?.(request),
       }),
       SessionMessageHeader: (header, { end }) => {
-        // The lower half of the session id: services write their id as an int64.
+        // A service writes its service id into the header's session id field, as an int64.
         const serviceId = header.clusterSessionId;
         const start = header.messageStart + SESSION_HEADER_LENGTH;
         onServiceMessage(serviceId, header.buffer, start, end - start);
@@ -177,7 +184,10 @@ export class ServiceLink {
     return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
   }
 
-  /** Posted messages go first. @returns false if the services do not take the query now. */
+  /**
+   * Sends a query, unless posted messages are still waiting.
+   * @returns false if the services do not take the query now.
+   */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
@@ -198,7 +208,7 @@ export class ServiceLink {
     return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
   }
 
-  /** Like `send`, but posted messages go first, and some room stays free. */
+  /** Like `send`, but it fails while posted messages are waiting, and it leaves some room in the stream free. */
   sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#hasRoomForReader && this.send(name, fields);
   }
@@ -207,7 +217,7 @@ export class ServiceLink {
     return this.isFlushed && this.#publication.availableWindow >= 2 * CHUNK_LENGTH;
   }
 
-  /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in chunks. */
+  /** Like `sendForReader`. A long query is sent in chunks, because a standby can't send it through the log instead. */
   sendReaderQuery(query: Omit<ReaderQueryFields, 'isLast'>): boolean {
     if (query.payload.length <= CHUNK_LENGTH) {
       return this.sendForReader('ReaderQuery', { ...query, isLast: true });
@@ -231,7 +241,7 @@ export class ServiceLink {
     this.#subscription.wakeSource.wakes(job);
   }
 
-  /** Sends what waits, and reads requests. @returns the number of fragments read. */
+  /** Sends the posted messages, and reads requests. @returns the number of fragments read. */
   poll(router: ServiceRouter): number {
     this.#router = router;
     while (this.#unsent[0]?.() === true) {
@@ -240,7 +250,7 @@ export class ServiceLink {
     return this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }
 
-  /** Sends the message now, or as soon as the services take it. */
+  /** Queues a message. `poll` sends the queued messages in order, as soon as the services take them. */
   post<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): void {
     this.#unsent.push(() => this.send(name, fields));
   }

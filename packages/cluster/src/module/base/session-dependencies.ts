@@ -22,12 +22,15 @@ export interface SessionDependencies extends ModuleDependencies {
   readonly authorisationService: AuthorisationService;
 }
 
-/** The same, for the parts that read what clients send. */
+/** The dependencies of the parts that read what clients send. */
 export interface ClientDependencies extends SessionDependencies {
   readonly warn: PeerWarner;
 }
 
-/** The same, for the parts that open and close sessions. A standby gives them stand-ins for its readers. */
+/**
+ * The dependencies of the parts that open and close sessions. For the sessions of its readers, a standby supplies
+ * substitutes for view, state and publisher.
+ */
 export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
   readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
   readonly state: Pick<ReplicatedState, 'sessions'>;
@@ -57,24 +60,33 @@ export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'member
   return incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
 }
 
-/** The voters, and the incarnation. A Java client gets only the voters, because it can't read more. */
+/**
+ * The text that tells a client the ingress endpoints of the voters, and the incarnation id. A Java client gets only the
+ * endpoints, because it can't parse more.
+ */
 export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
   const endpoints = formatIngressEndpoints(dependencies.membership.votingMembers);
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 
-/** A cluster with few sessions still has to turn away or replace many clients. */
+/**
+ * The limits for a peer assume at least this many sessions, because even a cluster with few sessions has to turn away
+ * or replace many clients.
+ */
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have, and how many connect requests it may send at once. That is two for each session,
- * because a client that has gone stays for some seconds beside its successor.
+ * How many images one peer may have, and how many connect requests it may send at once. The allowance is two for each
+ * session, because a client that has gone still counts for some seconds after its successor has connected.
  */
 export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
 }
 
-/** The sessions of one peer. Each costs the leader time, so only a setting for the peer raises them above a hundred. */
+/**
+ * The quota of sessions for one peer. Each session costs the leader time, so the default quota is a share of at most a
+ * hundred sessions. Only `peerMaxSessions` can raise it further.
+ */
 export function sessionQuotaBounds({
   peerMaxSessions,
   maxConcurrentSessions,

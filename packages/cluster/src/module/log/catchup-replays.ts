@@ -22,7 +22,7 @@ export class CatchupReplays {
     this.#onFailed = onFailed;
   }
 
-  /** An earlier replay to the member is stopped. */
+  /** Starts a replay of the log to a follower. An earlier replay to that follower is stopped first. */
   start(
     { memberId, position, catchupEndpoint }: StartCatchupReplay,
     log: { readonly recordingId: number; readonly logSessionId: number },
@@ -77,7 +77,10 @@ export class CatchupReplays {
     }
   }
 
-  /** All replays of a term have the log's session id. The driver refuses a second one to the same endpoint. */
+  /**
+   * Whether the driver still has the publication of an earlier replay to this endpoint. All replays of a term use the
+   * log's session id, so the driver would refuse a second replay to the same endpoint.
+   */
   #isDraining(endpoint: string, sessionId: number): boolean {
     const counters = this.#dependencies.aeron.countersReader;
     const labels = readCounters(counters, DRIVER_COUNTERS.SENDER_POSITION.typeId, (id) =>

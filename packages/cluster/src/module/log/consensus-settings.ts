@@ -7,8 +7,9 @@ import type { LogFormat } from './log-channels.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
 /**
- * A follower copies a missed term from the leader's archive, and connecting to that takes several round trips.
- * If a short heartbeat timeout limited this time, a follower on a slow network would never rejoin.
+ * The lower limit of the timeout for copying the log. A follower copies a missed term from the leader's archive, and
+ * connecting to that archive takes several round trips. If a short heartbeat timeout limited this time, a follower on a
+ * slow network would never rejoin.
  */
 const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lets the services read a log, and waits until all of them do. */
+/** Tells the services to read a log, and waits until all of them have joined it. */
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
 import type { CommonAck, ServiceAcks } from '../base/service-acks.ts';

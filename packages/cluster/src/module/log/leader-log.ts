@@ -9,7 +9,7 @@ import { joinServices, NO_LIMIT } from './join-services.ts';
 import { hasDestinations, localLogChannel, publicationChannel } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-/** Adds the publication where the log ends, and sends it to all other members. */
+/** Adds the log publication at the position where the log ends, with all other members as its destinations. */
 export function* openLogPublication(
   dependencies: LogDependencies,
   { position }: OpenLogPublication,
@@ -35,7 +35,10 @@ export function* openLogPublication(
   }
 }
 
-/** No-op unless the member leads. A follower can move during a term, and the quorum may depend on it. */
+/**
+ * Updates the destinations of the log publication to the current members. It does nothing unless this member leads. A
+ * follower can change its address during a term, and the quorum may depend on that follower.
+ */
 export function updateLogDestinations({ config, membership, streams }: LogDependencies): void {
   const { logEndpoints: old, publication } = streams;
   if (publication === undefined || publication.isClosed || !hasDestinations(config)) {
@@ -50,7 +53,10 @@ export function updateLogDestinations({ config, membership, streams }: LogDepend
   }
 }
 
-/** The archive joins first, because the services must not read anything that is not recorded. */
+/**
+ * Lets the archive record the leader's log, and then lets the services read it. The archive joins first, because the
+ * services must not read anything that is not recorded.
+ */
 export function* joinLogAsLeader(
   dependencies: LogDependencies,
   { position, isStartup }: JoinLogAsLeader,
@@ -73,7 +79,9 @@ export function* joinLogAsLeader(
   return { type: 'logJoined' };
 }
 
-/** Appends the first entry of a term. It commits all earlier entries for good. */
+/**
+ * Appends the first entry of a term. Once this entry is committed, all earlier entries are permanently committed too.
+ */
 export function* appendTermEvent(
   { clusterClock, config, publisher }: LogDependencies,
   { leadershipTermId, termBaseLogPosition }: AppendTermEvent,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The channels of the log. A member's archive and services share the socket of the module's publication or subscription
- * by its tag.
+ * Builds the channels of the log. The module's publication or subscription has a tag. The member's archive and services
+ * name that tag to share the same socket.
  *
  * @source aeron-cluster/ConsensusModuleAgent, aeron-cluster/Election
  */
@@ -13,16 +13,19 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
-/** The socket of the previous log has the same port, and is closed in the background. */
+/**
+ * How long the opening of a socket is retried. The socket of the previous log uses the same UDP port, and the driver
+ * may still be closing it.
+ */
 const RETRY_LIMIT_NS = 1_000_000_000;
 
 /**
- * A service reads an entry only when it is committed. The log must flow meanwhile, or each commit could carry only one
- * window.
+ * The default `rcv-backlog` of a follower: how much unread log it accepts. A service reads an entry only when the entry
+ * is committed. More log must be able to arrive meanwhile, or each commit could cover only one receiver window.
  */
 const LOG_BACKLOG = '4m';
 
-/** Must be the same for the whole log, on all members. */
+/** The stream parameters of the log. They must be the same for the whole log, on all members. */
 export interface LogFormat {
   readonly initialTermId: number;
   readonly termBufferLength: number;
@@ -39,10 +42,10 @@ export function hasDestinations({ logChannel }: Pick<ConsensusModuleConfig, 'log
 }
 
 /**
- * The channel on which the leader publishes.
+ * The channel on which the leader publishes the log.
  *
- * @param tags for the channel and the publication.
- * @param format undefined for a new log.
+ * @param tags the tag of the channel, and the tag of the publication.
+ * @param format the format of the existing log; undefined for a new log.
  */
 export function publicationChannel(
   { config, membership }: Pick<ModuleDependencies, 'config' | 'membership'>,
@@ -134,14 +137,21 @@ export function catchupReplayChannel(
 export class LogDestinations {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   #subscription: Subscription | undefined;
-  /** It includes those that the driver is still adding, because a term can end meanwhile. */
+  /**
+   * The channels of the destinations. The set includes destinations that the driver is still adding, because a term can
+   * end meanwhile and they must then be removed too.
+   */
   readonly #channels = new Set<string>();
 
   constructor(clock: Pick<Clock, 'nanoTime'>) {
     this.#clock = clock;
   }
 
-  /** Ends when the driver has opened the socket. @throws RegistrationError if it can't for a second. */
+  /**
+   * Adds a destination, and ends when the driver has opened its socket.
+   *
+   * @throws RegistrationError if the driver still can't open the socket after one second.
+   */
   *open(subscription: Subscription, channel: string): Task<void> {
     this.#subscription = subscription;
     const limitNs = this.#clock.nanoTime() + RETRY_LIMIT_NS;
@@ -168,7 +178,8 @@ export class LogDestinations {
   }
 
   /**
-   * Call it before the subscription is closed, because archive and services keep its sockets open until they notice.
+   * Removes all destinations. Call it before the subscription is closed. Otherwise the archive and the services would
+   * keep the sockets open until they notice the close.
    */
   closeAll(): void {
     for (const channel of this.#channels) {

@@ -26,7 +26,10 @@ export interface LogStreams {
 export interface LogDependencies extends ModuleDependencies {
   readonly archive: ArchiveSession;
   readonly recording: LogRecording;
-  /** Above 0, the archive confirms only durable entries. A Java archive does not report its level. */
+  /**
+   * The archive's sync level. Above 0, the archive confirms only durable entries. Undefined for a Java archive, which
+   * does not report its level.
+   */
   readonly syncLevel: number | undefined;
   readonly streams: LogStreams;
   readonly publisher: LogPublisher;
@@ -34,7 +37,7 @@ export interface LogDependencies extends ModuleDependencies {
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
   readonly catchupReplays: CatchupReplays;
-  /** Passes an input to the rules. */
+  /** Passes an input to the consensus rules. */
   readonly submit: (input: Input) => void;
   /** Rolls back what was appended after the position, and stops serving clients. */
   readonly rollBack: (commitPosition: number) => void;

@@ -99,7 +99,7 @@ function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFoll
   const { channel, streamId } = subscription;
   yield* recording.start({ channel, streamId, sourceLocation: 'REMOTE' });
   reader.image = image;
-  image.dataWatch.close(); // an entry is of no use before it is committed
+  image.dataWatch.close(); // New data need not wake the module, which can apply an entry only once it is committed.
   yield* joinServices(dependencies, {
     channel,
     streamId,
@@ -126,7 +126,10 @@ function* subscribe({ aeron, config, platform }: LogDependencies, logSessionId: 
   }
 }
 
-/** The endpoint with the port that the driver has chosen, if it could choose. */
+/**
+ * Returns the endpoint. If its port is 0, the result has the port that the driver has chosen, and is undefined until
+ * that port is known.
+ */
 function boundEndpoint(endpoint: string, { resolvedEndpoint }: Subscription): string | undefined {
   if (!endpoint.endsWith(':0')) {
     return endpoint;
@@ -172,11 +175,11 @@ export class LogOperations {
   }
 
   /**
-   * One step.
+   * Advances the running operation by one step.
    *
-   * @returns the end of the operation; undefined until then.
-   * @throws AgentTerminationError if the log can't be closed: then it is unknown what is on disk, and the member must
-   * end.
+   * @returns the result of the operation when it ends; undefined until then.
+   * @throws AgentTerminationError if the log can't be closed. The member must end then, because it does not know what
+   * is on its disk.
    */
   poll(): Input | undefined {
     const task = this.#task;
@@ -222,7 +225,10 @@ function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClo
   return { type: 'logClosed', appendPosition: recording.position };
 }
 
-/** Module and services read the same replay. The agent polls the reader as it does with the log of a leader. */
+/**
+ * Replays a part of the member's own log. The module and the services read the same replay. The agent polls the reader,
+ * just as it does for the log that a leader sends.
+ */
 function* replayLog(dependencies: LogDependencies, { position, stopPosition }: ReplayLog): Task<ReplayEnded> {
   const { archive, config, reader, recording } = dependencies;
   const { replayChannel, replayStreamId } = config;

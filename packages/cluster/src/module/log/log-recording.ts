@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The recording of the log in the archive of this member. There is one for the life of the member, and each leader's
- * log extends it.
+ * The recording of the log in the archive of this member. The member uses one recording for its whole life, and extends
+ * it with the log of each new leader.
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -14,7 +14,7 @@ export class LogRecording {
   readonly recordingId: number;
   readonly format: LogFormat;
   readonly #archive: ArchiveSession;
-  /** Undefined while nothing is recorded. */
+  /** The active extension of the recording. Undefined while nothing is being recorded. */
   #extension: Recording | undefined;
   #position: number;
 
@@ -32,7 +32,7 @@ export class LogRecording {
     return this.#position;
   }
 
-  /** Id of the counter with that position, while the log is recorded. */
+  /** The id of the counter that holds the recorded position. Undefined while the log is not being recorded. */
   get counterId(): number | undefined {
     return this.#extension?.counterId;
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Watches the recorded and the polled position of the log, and its failures. Publishes the commit position. */
+/** Watches how far the log is recorded and applied, and whether it has failed. Also publishes the commit position. */
 
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
@@ -9,12 +9,18 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-/** A driver that sleeps updates the position of a receiver only with its next status message. */
+/**
+ * The shortest time between two checks for a gap. A sleeping driver updates the receiver position only with its next
+ * status message, so a quicker check could mistake an outdated position for a gap.
+ */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 const LOG_ENDED = 'the log of the leader has ended';
 
 export class LogWatch {
-  /** When `poll` saw the archive leave the position that `pollLaggingPosition` has last returned. */
+  /**
+   * The time at which the archive's last lag ended. `poll` sets it when the recorded position moves past the position
+   * that `pollLaggingPosition` last returned.
+   */
   lagEndNs: number | undefined;
   readonly #dependencies: LogDependencies;
   readonly #counterWatch: CounterWatch;
@@ -30,7 +36,7 @@ export class LogWatch {
 
   /**
    * @param polledPosition the position up to which the module has applied the log.
-   * @param job calls `poll`. The recorded position wakes it.
+   * @param job the job that calls `poll`. It is woken when the recorded position changes.
    */
   constructor(dependencies: LogDependencies, polledPosition: number, job: Job) {
     this.#counterWatch = new CounterWatch(dependencies.aeron, job);
@@ -38,7 +44,7 @@ export class LogWatch {
     this.#polledPosition = polledPosition;
   }
 
-  /** @returns the positions if one has changed. */
+  /** @returns the recorded and the applied position, if either has changed. */
   poll(): LogProgress | undefined {
     const { reader, recording } = this.#dependencies;
     if (recording.counterId !== this.#counterWatch.counterId) {
@@ -89,7 +95,7 @@ export class LogWatch {
     const { position } = recording;
     if (position !== this.#checkedPosition) {
       this.#checkedPosition = position;
-      return undefined; // this also saves the walk over the frames of the image
+      return undefined; // returning early also avoids `image.lag`, which walks over the frames of the image
     }
     const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
     this.#isLagging = position < endPosition;
@@ -97,7 +103,7 @@ export class LogWatch {
     return this.#isLagging ? position : undefined;
   }
 
-  /** Makes `poll` report the positions again, because the rules ignored them during a log operation. */
+  /** Makes `poll` report the positions again. The consensus rules ignore such reports during a log operation. */
   repeat(): void {
     this.#recordedPosition = -1;
   }
@@ -129,7 +135,10 @@ export class LogWatch {
     this.#counterWatch.close();
   }
 
-  /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */
+  /**
+   * Whether the image has a gap that the leader does not fill. Heartbeats would keep such an image alive for ever. The
+   * follower must catch up from the leader's archive, which still has the data that has left the leader's log buffer.
+   */
   #hasLastingGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const isCutOff =
@@ -141,7 +150,8 @@ export class LogWatch {
     const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
       ({ typeId }) => counterValueOf(aeron.countersReader, typeId, image.correlationId),
     );
-    // `highestPosition` does not rise for a follower that is cut off, because its driver drops packets so far ahead.
+    // A follower that is cut off has a gap that the counters don't show. Its driver drops packets that are too far
+    // ahead, so `highestPosition` does not rise.
     const hasGap = isCutOff || position < highestPosition;
     const isLasting = hasGap && position === this.#gapPosition;
     this.#gapPosition = hasGap && !isLasting ? position : undefined;
@@ -149,7 +159,10 @@ export class LogWatch {
     return isLasting;
   }
 
-  /** Whether the archive and the services have read all that they can. While one is blocked, a catch-up would fail. */
+  /**
+   * Whether the archive and the services have read all that they can. A catch-up would fail while any of these readers
+   * is blocked.
+   */
   #areReadersWaiting(image: Image, { commitPosition }: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
     const counters = aeron.countersReader;
@@ -162,19 +175,26 @@ export class LogWatch {
   }
 }
 
-/** Whether the live log has left `position` behind for good. A catch-up has a stream of its own, which waits. */
+/**
+ * Whether the live log is so far ahead that the leader can no longer resend the data at `position`. It is false during
+ * a catch-up, because the replay is a separate stream that waits for the follower.
+ */
 function isBeyondResending(view: ConsensusView, position: number, termLength: number): boolean {
   // The resend window ends at what the leader's driver has sent, which can be half a term behind the leader's log.
   const leastSentPosition = (view.leaderPosition ?? 0) - termLength / 2;
   return view.electionState === 'CLOSED' && position < leastSentPosition - resendWindowLength(termLength);
 }
 
-/** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
+/**
+ * Releases committed entries to the services, by setting the commit position counter. The services apply the log up to
+ * that counter, so its value must never decrease.
+ */
 export function publishCommitPosition(dependencies: LogDependencies, view: ConsensusView, waitQueue: WaitQueue): void {
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      memberFiles.recordCommit(view.commitPosition); // first, so that a restart knows all that was answered
+      // This is stored first, so that after a restart the member knows of every entry that a service has answered.
+      memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);
     waitQueue.signal();

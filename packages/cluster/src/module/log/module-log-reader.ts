@@ -38,9 +38,10 @@ export class ModuleLogReader {
   readonly #onFragment: ControlledFragmentHandler;
 
   /**
-   * @param onRest gets the end of an entry whose first fragments were not read, because this member was the leader that
-   * appended them.
-   * @param toExtension an assembler that gets each fragment, too. Entries of other schemas are left to it.
+   * @param onRest called with the end position of an entry of which only the last fragments were read. That happens if
+   * this member appended the first fragments itself, as leader.
+   * @param toExtension the extension's assembler, which also gets each fragment. Only it handles entries of other
+   * schemas.
    */
   constructor(
     handlers: LogEntryHandlers,
@@ -51,8 +52,8 @@ export class ModuleLogReader {
     const router = new SbeRouter(CLUSTER_SCHEMA, handlers);
     let isWhole = false;
     let skipsPayload = false;
-    // All images share one assembler. The next image begins at the commit position, which may lie between two
-    // fragments.
+    // One assembler serves all images, so that it keeps a partial entry from one image to the next. The next image
+    // begins at the commit position, which may lie between two fragments.
     const { onFragment } = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
       isWhole = true;
       const cause = skipsPayload ? undefined : newerMessage(CLUSTER_SCHEMA, buffer, offset, length);
@@ -85,7 +86,7 @@ export class ModuleLogReader {
     return this.image !== undefined && this.image.position < position;
   }
 
-  /** Reads no entry that begins at `limitPosition` or later. @returns the number of fragments read. */
+  /** Applies the entries that begin before `limitPosition`. @returns the number of fragments read. */
   poll(limitPosition: number): number {
     const { image } = this;
     this.isBehind = this.isBefore(limitPosition);

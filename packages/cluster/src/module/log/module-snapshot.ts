@@ -117,9 +117,13 @@ export function* loadModuleSnapshot(
   return body;
 }
 
-// Tells a slow snapshot from a stuck one, by the positions of the streams that record it and read it back.
+// The code below tells a slow snapshot from a stuck snapshot. It watches the positions of the streams that record the
+// snapshot and read it back.
 
-/** The default of the containers. If the setting is given, it applies to module and services alike. */
+/**
+ * The default snapshot stream id of the service containers. If the setting is given, the module and the services all
+ * use its value instead.
+ */
 const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const CHECK_INTERVAL_NS = 250_000_000;
 
@@ -137,7 +141,10 @@ export class SnapshotProgress {
     this.#dependencies = dependencies;
   }
 
-  /** Whether a stream has begun or advanced since the last call that has looked. */
+  /**
+   * Whether a snapshot or replay stream has begun or advanced since the last check. Between two checks, which are
+   * `CHECK_INTERVAL_NS` apart, it returns false.
+   */
   hasAdvanced(nowNs: number): boolean {
     if (nowNs < this.#checkAtNs) {
       return false;

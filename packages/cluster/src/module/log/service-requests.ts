@@ -95,7 +95,10 @@ export interface MemberProgress {
 
 const UNKNOWN: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs: 0 };
 
-/** The log positions that the other members have reported. Only tools use them: the rules keep their own. */
+/**
+ * The log positions that the other members have reported. Only tools use them. The consensus rules track the positions
+ * separately.
+ */
 export class MemberProgresses {
   readonly #byMember = new Map<number, MemberProgress>();
 
@@ -114,7 +117,7 @@ export class MemberProgresses {
   }
 }
 
-/** The entries that the leader appends by itself: expired timers, and messages from its services. */
+/** Appends the entries that come from the leader itself: expired timers, and messages from its services. */
 export class LeaderWork {
   readonly #dependencies: SessionDependencies;
 
@@ -146,9 +149,9 @@ export class LeaderWork {
 }
 
 /**
- * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped
- * as duplicates. Call it only when the services have applied the whole log: at a snapshot, and when the member begins
- * to lead.
+ * Reports each service that has sent fewer messages than it did on the leader, and corrects its message count.
+ * Otherwise its next messages would be dropped as duplicates. Call it only when the services have applied the whole
+ * log: at a snapshot, and when the member begins to lead.
  */
 export function repairServiceMessages(
   { counters, onError }: ModuleDependencies,

@@ -10,7 +10,10 @@ import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;
 const HANG_CHECK_INTERVAL_NS = 1e9;
-/** The report must come before the media driver removes the client of a blocked service, which it does after 10 s. */
+/**
+ * A service is reported as hanging after this many seconds. The report must come before the media driver removes the
+ * client of a blocked service, which happens after 10 s.
+ */
 const HANG_SECONDS = 5;
 
 interface ServiceClient {
@@ -19,12 +22,12 @@ interface ServiceClient {
   readonly counterId: number;
 }
 
-/** Notices when a service dies: its media driver then removes its client. */
+/** Notices the death of a service, by seeing that the media driver has removed the service's Aeron client. */
 export class ServiceWatch {
   readonly #counters: CountersReader;
   readonly #clients: readonly ServiceClient[];
 
-  /** @param clientIds by service id; -1 for a service whose start has failed. */
+  /** @param clientIds the Aeron client id of each service, indexed by service id; -1 if its start has failed. */
   constructor(counters: CountersReader, clientIds: readonly number[]) {
     const failed = clientIds.indexOf(-1);
     if (failed !== -1) {
@@ -42,7 +45,7 @@ export class ServiceWatch {
   check(): void {
     for (const { serviceId, clientId, counterId } of this.#clients) {
       if (counterId === -1 || !isHeartbeatActive(this.#counters, counterId, clientId)) {
-        // Programs written for Java Aeron wait for these words, and for a warning.
+        // Keep this wording and the category WARN: programs written for Java Aeron look for both.
         const problem = `Aeron client in service closed unexpectedly: serviceId=${serviceId} clientId=${clientId}`;
         const cause = 'the service has ended, or has blocked its thread for longer than aeron.client.liveness.timeout';
         throw new AgentTerminationError(`${problem}; ${cause}`, { category: 'WARN' });
@@ -51,7 +54,7 @@ export class ServiceWatch {
   }
 }
 
-/** What the counters of a service say. A Java service has none of them. */
+/** Reads a service's counters for the entry that it is handling. A Java service has no such counters, and gives 0. */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readOwn = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
@@ -66,7 +69,7 @@ interface HangTargets {
   readonly onError: ErrorHandler;
 }
 
-/** Names the entry on which a service hangs, on any member and also while it replays its log. */
+/** Reports the log entry on which a service hangs. It works on every member, also while the member replays its log. */
 export class HangWatch {
   readonly #counters: CountersReader;
   readonly #services: { readonly clientId: number; place: string; checkCount: number }[];
@@ -108,9 +111,9 @@ interface LogStream {
 }
 
 /**
- * Notices a service of the leader that is alive but does not read the log any more. It holds back the log publication,
- * and with that the whole cluster. Its position comes from the counters of the media driver, so this also works for
- * Java services.
+ * Notices a service of the leader that is alive but no longer reads the log. Such a service blocks the log publication,
+ * and thus the whole cluster. The service's position is read from the counters of the media driver, so this also works
+ * for Java services.
  */
 export class ServiceProgress {
   readonly #counters: CountersReader;
@@ -120,10 +123,16 @@ export class ServiceProgress {
   #checkAtNs = 0;
   #position = -1;
   #stepCount = 0;
-  /** Checks are counted instead of time, so that a pause of the whole process counts once. */
+  /**
+   * The number of consecutive checks without progress. Counting checks instead of time means that a pause of the whole
+   * process counts as only one check.
+   */
   #stalledChecks = 0;
 
-  /** @param clientIds by service id. @param timeoutNs 0 for no limit. */
+  /**
+   * @param clientIds the Aeron client id of each service, indexed by service id.
+   * @param timeoutNs how long a service may make no progress; 0 for no limit.
+   */
   constructor(counters: CountersReader, clientIds: readonly number[], timeoutNs: number, onWarning: ErrorHandler) {
     this.#counters = counters;
     this.#clientIds = clientIds;
@@ -131,7 +140,11 @@ export class ServiceProgress {
     this.#onWarning = onWarning;
   }
 
-  /** Warns after half of the timeout. @throws AgentTerminationError after all of it. */
+  /**
+   * Warns when a service has made no progress for half of the timeout.
+   *
+   * @throws AgentTerminationError when it has made none for the whole timeout.
+   */
   check(nowNs: number, log: LogStream, commitPosition: number): void {
     if (this.#timeoutNs === 0 || nowNs < this.#checkAtNs || this.#position >= commitPosition) {
       return;

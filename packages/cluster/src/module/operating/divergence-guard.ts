@@ -14,13 +14,19 @@ import type { MemberLinks } from '../peers/member-links.ts';
 import { requestInstall } from '../recovery/repair-member.ts';
 
 const SUBJECT = 'divergence';
-/** The time that a snapshot waits for a vote that the members who run may be unable to decide. */
+/** How long a snapshot waits for the vote on its digests. The running members may be too few to decide that vote. */
 const VOTE_TIMEOUT_NS = 30e9;
-/** The timeout if some members don't vote, or if the cluster shuts down. */
+/** The shorter wait for the vote, used if some members don't vote or if the cluster shuts down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
-/** A member that keeps diverging must not keep the others busy with snapshots. */
+/**
+ * The shortest time between two snapshots that a divergence causes. Otherwise a member that keeps diverging would keep
+ * the other members busy with snapshots.
+ */
 const SNAPSHOT_INTERVAL_NS = 10e9;
-/** Failures in quick succession must leave room for heartbeats on the channel. */
+/**
+ * The shortest time between two sends of new digests, so that failures in quick succession leave room for heartbeats on
+ * the channel.
+ */
 const SEND_INTERVAL_NS = 5e6;
 const LONGEST_PAUSE_S = 30;
 
@@ -35,7 +41,10 @@ interface GuardedMember {
   releaseAnswers(serviceId: number, logPosition: number): void;
 }
 
-/** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
+/**
+ * Pauses a member that has diverged, as the first step of its start. The pause grows each time that the member is
+ * outvoted again.
+ */
 export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
   const count = memberFiles.record.divergence?.count ?? 0;
   if (count > 0) {
@@ -49,11 +58,11 @@ export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
   /**
-   * The start position of the hashes for which a difference was reported, by service and member. It lasts until a
-   * snapshot.
+   * Prevents repeated reports of one difference. For each service and other member, it holds the start position of the
+   * hashes whose difference was reported. The start position changes only with a snapshot.
    */
   readonly #reported = new Map<string, number>();
-  /** Indexed by service id. */
+  /** The log position up to which answers were released, by service id. */
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
@@ -89,7 +98,10 @@ export class DivergenceGuard {
     }
   }
 
-  /** Call it in each duty cycle, because answers may wait for the vote on a new digest. */
+  /**
+   * Sends new digests to the other members. Call it in each duty cycle, because answers to clients may be waiting for
+   * the vote on a new digest.
+   */
   sendDigests(nowNs: number): void {
     const { digests } = this.#member;
     if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
@@ -114,14 +126,16 @@ export class DivergenceGuard {
     if (
       divergedPosition !== undefined &&
       digests.logPosition >= divergedPosition &&
-      // The others may have forgotten the digests of a long replay.
+      // After the election, a vote also counts if it ended without a confirmation. The other members may have forgotten
+      // the digests that a long replay produces.
       current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
     ) {
       this.#dependencies.memberFiles.change({ divergence: undefined });
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(SUBJECT);
     }
-    // There is no majority to decide, but this member was wrong last time.
+    // The members disagree, and no majority decides who is right. This leader was wrong last time, so it transfers its
+    // leadership.
     if (
       digests.isRebuilding &&
       view.isAppending &&
@@ -141,8 +155,8 @@ export class DivergenceGuard {
   /**
    * Waits for the vote on the snapshots of the services.
    *
-   * @param isLast tells whether the member ends after this snapshot. It may learn that during the vote.
-   * @returns whether they may be used.
+   * @param isLast returns whether the member ends after this snapshot. The answer can change during the vote.
+   * @returns whether the snapshots may be used.
    */
   *approves(logPosition: number, isLast: () => boolean): Task<boolean> {
     const { digests, links } = this.#member;
@@ -150,7 +164,8 @@ export class DivergenceGuard {
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasJavaPeer());
-    // A quorum runs, and will get here however slow it is. Without snapshots, the faster member would fill its disk.
+    // The timeout does not apply if the vote only waits for slow members, because a running quorum will reach this
+    // position eventually. If the faster member gave up its snapshots, it would fill its disk.
     const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
       !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
@@ -167,7 +182,10 @@ export class DivergenceGuard {
     return false;
   }
 
-  /** With Java members there may never be a majority. */
+  /**
+   * Lets the leader's service send the answers that waited for this vote. With Java members they are released at once,
+   * because there may never be a majority.
+   */
   #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
     if (isNew && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
@@ -196,7 +214,8 @@ export class DivergenceGuard {
     try {
       const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
-      // A majority must never discard its logs together.
+      // A member that is outvoted again discards its log and copies the state of the others. It does so only if no
+      // member of that majority is rebuilding too, because a majority must never discard its logs together.
       if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
         return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }

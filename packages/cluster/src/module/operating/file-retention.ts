@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the files that the services have deleted leave the disk: when no kept snapshot names them. The leader
- * takes the snapshots that this needs, also in a quiet cluster. See ADR 237.
+ * Decides when the files that the services have deleted are removed from the disk. A file can be removed once no
+ * retained snapshot names it. The leader takes the snapshots that are needed for that, even in an idle cluster. See ADR
+ * 237.
  */
 
 import { DISK_OK } from '../../consensus/disk-levels.ts';
@@ -9,9 +10,12 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { StorageReserve } from './storage-reserve.ts';
 
 const CHECK_INTERVAL_NS = 250e6;
-/** While deleted files wait, the leader takes a snapshot after this time without one. */
+/** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
-/** At low disks it takes them at once. It waits this long after one has failed, or if only a minority lacks room. */
+/**
+ * When disk space is low, the leader takes the snapshots at once. It waits this long only after a snapshot has failed,
+ * or if only a minority of the members lacks space.
+ */
 const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
@@ -19,7 +23,8 @@ export class FileRetention {
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   /**
-   * The position of the newest snapshot, and when this member first saw files wait after it, or asked for another one.
+   * The current wait for a snapshot. `snapshotPosition` is the position of the newest snapshot. `sinceNs` is when this
+   * member first saw deleted files that need a later snapshot, or when it last asked for such a snapshot.
    */
   #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasAsked: boolean } | undefined;
 
@@ -29,10 +34,13 @@ export class FileRetention {
     this.#trySnapshot = trySnapshot;
   }
 
-  /** Call it while a service has deleted files on the disk. */
+  /**
+   * Releases deleted files or asks for a snapshot. Call it while files that a service has deleted are still on disk.
+   */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
-    // A power cut could still bring back a snapshot that is being purged.
+    // No file is released while the member's files are being stored. A power cut could still bring back a purged
+    // snapshot that needs the file.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }
@@ -41,7 +49,7 @@ export class FileRetention {
     const positions = [...new Set(recordingLog.snapshots.map(({ logPosition }) => logPosition))];
     const oldestPosition = Math.min(...positions);
     if (positions.length > 0 && oldestPosition >= deletedPosition) {
-      serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // the next check repeats it if it is needed
+      serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // if the send fails, the next check repeats it
     } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
       this.#askForSnapshot(nowNs, Math.max(0, ...positions), reserve);
     }

@@ -16,14 +16,14 @@ import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
-/** A copy of the services' files counts as running for this time after its last read. */
+/** Another member's copy of the services' files counts as still running for this long after its last read. */
 const COPY_PAUSE_MS = 5000;
-/** Copies that follow each other must not stop retention for good. */
+/** The longest time for which retention waits for copies. Otherwise a series of copies could block it for ever. */
 const LONGEST_COPY_HOLD_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
 
 export class Maintenance {
-  /** Retention then runs soon after each snapshot, and waits for no copy. */
+  /** While true, retention runs soon after each snapshot, and does not wait for copies of the services' files. */
   isDiskLow = false;
   readonly recovery: RecoveryWatch;
   readonly #dependencies: LogDependencies;
@@ -63,8 +63,8 @@ export class Maintenance {
   }
 
   /**
-   * Makes one attempt, at once, because the checks of a change hold only for now. The caller looks at the current
-   * membership to learn whether the change has happened.
+   * Makes one immediate attempt to change the members. It does not retry, because the safety checks of a change are
+   * valid only at this moment. The caller looks at the current membership to learn whether the change has happened.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
@@ -180,7 +180,10 @@ export class Maintenance {
     }
   }
 
-  /** Whoever copies the files of a snapshot needs them until the end, and then the log after that snapshot. */
+  /**
+   * Calls `run` unless the files of a snapshot are being copied from this member. The copier needs those files until it
+   * has finished, and then needs the log after that snapshot.
+   */
   *#unlessCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
@@ -230,7 +233,10 @@ export class Operator {
     return new Promise((resolve, reject) => this.#started(reject)?.purge(options, { resolve, reject }));
   }
 
-  /** The handlers use no promises, because the module's thread may block its event loop. */
+  /**
+   * Returns the handlers for the requests of tools. They use no promises, because the module's thread may block its
+   * event loop.
+   */
   toolHandlers(link: ServiceLink): ToolRequestHandlers {
     return {
       TransferLeadershipRequest: ({ correlationId, transfereeMemberId }) => {

@@ -4,8 +4,9 @@
  *
  *     tool, new member ─▶ any member ─▶ leader ◀─ client
  *
- * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached. So
- * a request is withdrawn by no longer asking, unless a leader has begun the change or still owes an answer.
+ * The leader does not store requests. For each request it takes one step towards the goal, and the sender asks again
+ * until the goal is reached. So a sender withdraws a request by no longer asking. That is not enough if a leader has
+ * already begun the change, or has yet to answer.
  */
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
@@ -39,17 +40,20 @@ import type { Maintenance } from './maintenance.ts';
 import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
-/** Shorter than the time that a tool waits, so that it learns the reason. */
+/**
+ * How long a member repeats the request of a tool. It is shorter than the tool's own timeout, so that the tool still
+ * learns why the request has failed.
+ */
 const TOOL_TIMEOUT_NS = 25e9;
-/** After this time, a member lists the others as it sees them itself. */
+/** If the leader has not answered a `list` request after this time, the member answers from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
 /** How long a member that has stopped asking waits to learn what became of a tool's request. */
 const OUTCOME_TIMEOUT_NS = 3e9;
-/** A new member repeats its request. */
+/** How long a member repeats the request of a new member. It can be short, because the new member asks again. */
 const JOIN_TIMEOUT_NS = 2e9;
 /** A follower may be late for a moment. So a change is refused only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
-/** The message can be lost, so a follower repeats it. */
+/** The interval at which a follower tells the leader its build. It repeats the message because one can be lost. */
 const BUILD_INTERVAL_NS = 5e9;
 const BUILD_PATTERN = /^[\w.+-]{1,64}$/;
 const UNKNOWN_BUILD = { build: '', newestLevel: 0 };
@@ -65,7 +69,10 @@ interface PendingRequest {
   /** The correlation id of the tool's request. Undefined for a new member. */
   readonly toolId: number | undefined;
   lastText: string;
-  /** The copies that were sent to a leader and have no answer. Each can still begin the change. */
+  /**
+   * The number of times that the request was sent to a leader without an answer. Each of these messages can still begin
+   * the change.
+   */
   unansweredCount: number;
   isBegun: boolean;
   /** Set when this member has stopped asking. */
@@ -73,10 +80,10 @@ interface PendingRequest {
 }
 
 interface Attempt {
-  /** When the request came first and last. */
+  /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
-  /** When a follower was last heard before the request came first. */
+  /** The latest time at which the leader had heard any follower, as of the first arrival of the request. */
   readonly heardMs: number;
 }
 
@@ -91,7 +98,7 @@ export class MemberChanges {
   readonly #progresses: MemberProgresses;
   /** The requests that this member repeats for tools and new members, by correlation id. */
   readonly #pending = new Map<number, PendingRequest>();
-  /** The requests for which the leader waits for followers. */
+  /** The requests that the leader can't carry out yet, because it is waiting for followers. */
   readonly #attempts = new Map<string, Attempt>();
   readonly #builds = new Map<number, typeof UNKNOWN_BUILD>();
   /** When this member last told a leader its build. */
@@ -110,7 +117,7 @@ export class MemberChanges {
     this.#maintenance = maintenance;
   }
 
-  /** As this member sees them. Call it on a leader. */
+  /** The members and their states, as this member sees them. Call it on a leader. */
   get members(): ClusterMemberInfo[] {
     return this.#membersWith(this.#states()) as ClusterMemberInfo[];
   }
@@ -160,7 +167,7 @@ export class MemberChanges {
     }
   }
 
-  /** Takes the next step, if this member leads. */
+  /** Takes the next step towards the goal of the request, if this member leads. */
   decide(request: MemberRequest): MemberAnswer {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
@@ -175,7 +182,7 @@ export class MemberChanges {
     if (obstacle !== undefined || plan.type === 'invalid') {
       return { code: 'REFUSED', text: obstacle ?? plan.text };
     }
-    // Each change holds up the clients for a moment, so they get some time in between.
+    // Each change pauses the clients for a moment, so the leader leaves some time between two changes.
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
       return { code: 'ASK_AGAIN', text: 'the leader is busy with another change' };
     }
@@ -237,7 +244,10 @@ export class MemberChanges {
     }
   }
 
-  /** After a timeout or a withdrawal, `onEnd` gets the code ASK_AGAIN unless the change was made. */
+  /**
+   * Begins to repeat a request. After a timeout or a withdrawal, `onEnd` gets the code ASK_AGAIN unless the change was
+   * made.
+   */
   #run(request: MemberRequest, onEnd: PendingRequest['onEnd'], timeoutNs: number, toolId?: number): PendingRequest {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
@@ -273,7 +283,10 @@ export class MemberChanges {
     pending.stop ??= { cause, untilNs: this.#dependencies.platform.clock.nanoTime() + waitNs };
   }
 
-  /** What became of a request for which this member has stopped asking. Undefined while it waits to learn that. */
+  /**
+   * Returns the outcome of a request that this member has stopped repeating. Undefined while the member still waits to
+   * learn the outcome.
+   */
   #outcome(
     pending: PendingRequest,
     stop: NonNullable<PendingRequest['stop']>,
@@ -296,7 +309,7 @@ export class MemberChanges {
     return nowNs >= stop.untilNs ? { code: 'ASK_AGAIN', text } : undefined;
   }
 
-  /** A follower hears only its leader, so it leaves out the members that it does not hear. */
+  /** On a follower, tells the leader which build this member runs: once in each new term, and then periodically. */
   #tellBuild(nowNs: number): void {
     const { membership, view } = this.#dependencies;
     const { leadershipTermId } = view;
@@ -323,7 +336,9 @@ export class MemberChanges {
       const isLeader = id === leaderMemberId;
       const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
       const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
-      // What this member has heard in an election may be far older than what the last leader has.
+      // The last contact with a member may date from an election, and be far older than the last leader's contact with
+      // it. Such outdated values are not reported. A follower hears only its leader, so it leaves out the members that
+      // it does not hear.
       const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
@@ -365,7 +380,8 @@ export class MemberChanges {
       return this.decide(request);
     }
     if (this.#peers.inbox.hasJavaPeer) {
-      return { code: 'REFUSED', text: this.#obstacle() ?? '' }; // the leader may be one, and would not answer
+      // The leader may be a Java member, which would not answer.
+      return { code: 'REFUSED', text: this.#obstacle() ?? '' };
     }
     const fields = memberRequestFields(request, correlationId, membership.memberId);
     this.#peers.links.send(view.leaderMemberId, { ...fields, type: 'MemberRequest' });
@@ -400,7 +416,8 @@ export class MemberChanges {
     if (plan.type === 'unsafe') {
       return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'ASK_AGAIN', text: plan.text };
     }
-    // A follower that was stopped just before the request still counts as in step.
+    // A follower that was stopped just before the request still counts as in step. So only the followers that were
+    // heard after the request are counted here.
     const idsInStep = view.followerIdsInStep.filter((id) => view.lastHeardMs(id) > heardMs);
     if (planChange(membership.configuration, request, { leaderId: membership.memberId, idsInStep }).type === 'unsafe') {
       return { code: 'ASK_AGAIN', text: 'the leader waits to hear the other members' };
@@ -428,13 +445,14 @@ export class MemberChanges {
     return attempt;
   }
 
-  /** Why this cluster can't change its members at all. */
+  /** Returns the reason why this cluster can't change its members at all; undefined if it can. */
   #obstacle(): string | undefined {
     const { config, memberFiles } = this.#dependencies;
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
-    // A change gives all members the list of the leader, and a member ends if that has another address for it.
+    // A change gives every member the leader's member list. A member would end if that list had a different address for
+    // it.
     if (config.membersCheck === 'ids') {
       return "a cluster whose member lists may differ can't change its members: give all the same list, and unset aeron.cluster.members.check";
     }
@@ -460,8 +478,11 @@ export class MemberChanges {
   }
 
   /**
-   * A member gets all data and a vote, so a wrong `join` must not be enough. Without keys, it can't show the
-   * credentials that an authenticator wants. With keys, an ingress may still be open to senders that have none.
+   * Returns the reason why a new member may not add itself; undefined if it may. A member gets all data and a vote, so
+   * a mistaken `join` setting must not be enough to become one.
+   *
+   * Without security keys, the new member can't show the credentials that an authenticator wants. With security keys,
+   * it needs the key of a member, because an ingress may still be open to senders without a key.
    */
   #denial(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

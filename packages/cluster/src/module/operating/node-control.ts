@@ -30,7 +30,7 @@ export class NodeControl {
     this.#archive = archive;
   }
 
-  /** An election has ended: requests are taken from now on. */
+  /** Begins to accept requests. Call it when an election has ended. */
   activate(): void {
     this.#dependencies.counters.nodeControlToggle.set(NEUTRAL);
   }
@@ -40,7 +40,7 @@ export class NodeControl {
     const { counters, onError } = this.#dependencies;
     this.#tasks.poll();
     const requested = counters.nodeControlToggle.get();
-    // A request stays in the counter until the one before it is done.
+    // A request stays in the counter until the previous request is done.
     if (requested <= NEUTRAL || !this.#tasks.isEmpty) {
       return;
     }
@@ -53,7 +53,7 @@ export class NodeControl {
 }
 
 /**
- * Marks snapshots as invalid whose recordings the archive does not have any more. An operator asks for it after
+ * Marks a snapshot as invalid if the archive no longer has its recording. An operator requests this check after
  * deleting recordings.
  *
  * @source aeron-cluster/RecordingLogValidator

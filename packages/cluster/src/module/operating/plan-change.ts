@@ -15,9 +15,12 @@ import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
 
 export const MAX_MEMBER_COUNT = 32;
-/** A configuration must fit one message at the shortest term length. */
+/**
+ * The limit for the endpoints of all members together. A configuration must fit one message at the shortest term
+ * length.
+ */
 const MAX_ENDPOINTS_LENGTH = 7000;
-/** Of the members that an error names. */
+/** The maximum length, in characters, of the member list in an error message. */
 const MAX_LIST_LENGTH = 1000;
 
 export interface LeaderInfo {
@@ -31,7 +34,7 @@ export type ChangePlan = { readonly text: string } & (
   | { readonly type: 'change'; readonly configuration: MemberConfiguration }
   /** Another leader must make the change. */
   | { readonly type: 'transfer' }
-  /** It may be possible when a member has caught up. */
+  /** The change is not safe now, but may become safe when a member has caught up. */
   | { readonly type: 'unsafe' }
   | { readonly type: 'invalid' }
 );
@@ -63,7 +66,7 @@ function planGoal(
     return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
   }
   const moved = action === 'move' ? memberAt(0, address) : undefined;
-  // When a move is done, the old address names nobody.
+  // After a move, no member has the old address. So a repeated request finds the member by its new address.
   const member =
     findMember(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
   if (member === undefined) {
@@ -107,7 +110,8 @@ function planMove(
   if (formatEndpoints(moved) === member.endpoints) {
     return done(member);
   }
-  // Such a member would not end. It would announce its own endpoints again, and so undo each change.
+  // A move must change the consensus endpoint. Otherwise the member would keep running, announce its own endpoints
+  // again, and so undo the change.
   if (memberLike([member], moved) !== undefined) {
     const details = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
     return {
@@ -155,7 +159,7 @@ function objection(current: MemberConfiguration, next: MemberConfiguration, info
   if (ids.length === 0) {
     return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
   }
-  // A member that is moved ends, until it is started at its new address.
+  // A moved member does not count as ready, because it ends and stays down until it is started at its new address.
   const readyIds = ids.filter((id) => (id === leaderId || idsInStep.includes(id)) && staysPut(id));
   if (readyIds.length < quorum) {
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
@@ -168,14 +172,16 @@ function objection(current: MemberConfiguration, next: MemberConfiguration, info
 }
 
 /**
- * The others send to a new address, and clients are told of it, so it must name one socket that all of them can reach.
+ * Returns what is wrong with a new address, or undefined. Other members and clients will send to each endpoint, so it
+ * must name one socket that all of them can reach.
  */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
   const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
   const isLoopback = (endpoint: string): boolean => /^(127\.[\d.]+|\[::1\]):/.test(socketOf(endpoint));
   const taken = others.flatMap(boundEndpoints).map(socketOf);
   const mayBeLoopback = taken.length === 0 || taken.some(isLoopback);
-  // Only for catch-up does a member tell the others which port it has got.
+  // Only the catch-up endpoint may have port 0, because only for that endpoint does a member tell the others which port
+  // it has got.
   const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
   const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
     each.endsWith(':0'),
@@ -202,7 +208,7 @@ function isId(target: string): boolean {
   return /^\d{1,9}$/.test(target);
 }
 
-/** A member is named by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
+/** Finds a member by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
 export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
   if (isId(target)) {
     return members.find(({ id }) => id === Number(target));

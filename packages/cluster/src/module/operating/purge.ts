@@ -33,7 +33,7 @@ export interface PurgeResult {
   readonly deletedLogBytes: number;
   /** The position at which the log begins afterwards. */
   readonly logStartPosition: number;
-  /** Members for which more of the log stays. They are catching up, or can't install a snapshot. */
+  /** The members for whose sake more of the log is kept. They are catching up, or can't install a snapshot. */
   readonly awaitedMemberIds: readonly number[];
 }
 
@@ -43,7 +43,7 @@ interface PurgeRequest {
   readonly hasJavaPeer: boolean;
 }
 
-/** The answer to a tool must fit one message. */
+/** The most items that a list in the result text shows, because the answer to a tool must fit one message. */
 const LISTED_MAX = 20;
 
 export function* purge(
@@ -58,26 +58,28 @@ export function* purge(
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.ask(membership.others.map(({ id }) => id));
-  // A Java member does not answer, and can't install a snapshot.
+  // A Java member does not answer the recovery probe, and can't install a snapshot. So a mixed cluster keeps its whole
+  // log while a voter is silent.
   const isMixed =
     hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
   const silentIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
   const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;
-  // Below its reserve, a member keeps nothing for those that can install a snapshot.
+  // A member that is below its disk reserve keeps no extra log for members that can install a snapshot instead.
   const awaited = isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
   const needed = keepsLog ? 'all' : Math.min(...awaited.map(({ logPosition }) => logPosition));
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);
   const [wanted = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // If the log begins at 0, only its seed snapshots show that it lacks the earlier entries.
+  // While the log begins at 0, its seed snapshots are kept. Nothing else shows that the log lacks the earlier entries.
   const kept = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const old = snapshots.filter(({ logPosition }) => logPosition < wanted && !kept.includes(logPosition));
   if (!isDryRun) {
-    // A standby or Java Aeron may have written the kept sets, without a sync of this log.
+    // The log must be durable up to the kept sets. A standby or Java Aeron may have written them without syncing this
+    // log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
-    yield* memberFiles.storeInBackground(); // the newest set may be in memory only
+    yield* memberFiles.storeInBackground(); // the entries of the newest set may not be on disk yet
     yield* deleteSnapshots(dependencies, old);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);
@@ -106,7 +108,10 @@ export function purgeLines(result: PurgeResult, isDryRun: boolean): string[] {
   ];
 }
 
-/** A set counts only if the archive really has it, and the services of this member are past it. */
+/**
+ * Returns the log positions of the usable snapshot sets. A set is usable only if the archive really has it, and the
+ * services of this member are past its position.
+ */
 function* usablePositions(
   dependencies: LogDependencies,
   snapshots: readonly RecordingLogEntry[],
@@ -125,7 +130,10 @@ function* usablePositions(
   return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 
-/** The order is safe against a crash: no valid entry lacks its recording, and the next purge deletes the rest. */
+/**
+ * Invalidates the entries first, and then deletes their recordings. After a crash in between, no valid entry lacks its
+ * recording, and the next purge deletes the rest.
+ */
 function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
   const { archive, memberFiles, recordingLog } = dependencies;
   if (old.length === 0) {
@@ -134,7 +142,7 @@ function* deleteSnapshots(dependencies: LogDependencies, old: readonly Recording
   recordingLog.invalidate((entry) => old.includes(entry));
   yield* memberFiles.storeInBackground();
   for (const { recordingId } of old) {
-    // An invalid entry may be from another archive, in which its id meant something else.
+    // An invalid entry may come from another archive, so its recording id may now name a recording that is in use.
     if ([...recordingLog.terms, ...recordingLog.snapshots].some((each) => each.recordingId === recordingId)) {
       continue;
     }

@@ -9,7 +9,10 @@ import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { LogWatch } from '../log/log-watch.ts';
 
-/** Fractions of the session limit. The leader warns at the first, and can warn again after falling below the second. */
+/**
+ * Two fractions of the session limit. The leader warns when the sessions reach `NEARLY_FULL`. It can warn again only
+ * after they have fallen below `RELAXED`.
+ */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
 
@@ -17,7 +20,7 @@ export class StatusDisplay {
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   #snapshotStartNs = 0;
-  /** The recorded position at which the archive has more to record, and since when. */
+  /** The position at which the archive is stuck although it has more to record, and since when it has been stuck. */
   #laggingPosition: number | undefined;
   #laggingSinceNs = 0;
   #shownAtNs: number | undefined;
@@ -38,10 +41,14 @@ export class StatusDisplay {
     this.#showCatchup();
   }
 
-  /** Call it at each tick. The ticks of a member that rests can be as far apart as a pause is long. */
+  /**
+   * Detects and reports pauses of this thread and of the archive. Call it at each tick. The ticks of an idle member can
+   * be far apart, so a long gap between them is not always a pause.
+   */
   showPauses(nowNs: number, watch: LogWatch): void {
     const { config, pauses, syncLevel } = this.#dependencies;
-    // A thread can also be held up while it sleeps, which is no part of a duty cycle.
+    // Detects a thread that has woken up late. That delay is outside any duty cycle, so the cycle time does not show
+    // it.
     const lateNs = nowNs - Math.max(this.#shownAtNs ?? nowNs, pauses.stallEndNs) - longestParkNs(config);
     if (lateNs > config.cycleThresholdNs) {
       pauses.onStall(lateNs);
@@ -52,7 +59,7 @@ export class StatusDisplay {
     if (position === this.#laggingPosition) {
       return;
     }
-    // A stall of this thread is reported by itself.
+    // A stall of this thread is reported separately, so its time is not counted against the archive.
     const durationNs = (watch.lagEndNs ?? nowNs) - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
     if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
       const work = syncLevel ? 'write and sync' : 'write';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each member measures its disk, and the leader stops all growth when no majority has its reserve. A service with typed
- * calls learns that from an entry of the log, and goes on with the calls that need no space. Any other service gets no
- * messages meanwhile. See ADR 259.
+ * Each member measures its free disk space. The leader stops all growth of the data when no majority has its disk
+ * reserve free. A service with typed calls learns of this from an entry of the log, and continues to run the calls that
+ * need no space. Any other service gets no messages meanwhile. See ADR 259.
  */
 import { AeronError } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -21,17 +21,29 @@ import { usableBytesOf } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
-/** What is written between two checks comes out of the reserve. */
+/**
+ * The check interval while free space is near the disk reserve. It is short, because data that is written between two
+ * checks uses up the reserve.
+ */
 const NEAR_CHECK_INTERVAL_NS = 10e6;
-/** The member warns when the free space is less than this many reserves. */
+/** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
-/** While the others have room, a leader goes on down to this fraction of its reserve, until its leadership transfer. */
+/**
+ * While the other members have room, a leader keeps appending until only this fraction of its disk reserve is free.
+ * That gives it time for a leadership transfer.
+ */
 const LEADER_FRACTION = 3 / 4;
-/** A member that has no room to follow says so more often than this. */
+/** How long a member's report of a low disk stays valid. A member without room to follow repeats its report sooner. */
 const REPORT_LIFE_NS = 5e9;
-/** While the disks are low, a snapshot follows after this fraction of the reserve in the log, so that it is purged. */
+/**
+ * While the disks are low, the leader takes a snapshot whenever the log has grown by this fraction of the disk reserve.
+ * The snapshot allows that log to be purged.
+ */
 const SNAPSHOT_FRACTION = 1 / 64;
-/** Or after this time, which then doubles. A follower that has missed a snapshot frees nothing until the next ones. */
+/**
+ * While the disks are low, the leader also takes a snapshot after this time, which doubles with each such snapshot. A
+ * follower that has missed a snapshot can free no space until further snapshots are taken.
+ */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
 const SUBJECT = 'disks';
 
@@ -43,12 +55,12 @@ interface ReserveDependencies {
 }
 
 export class StorageReserve {
-  /** Whether this member has less than twice the reserve. */
+  /** Whether the free space of this member is less than twice the disk reserve. */
   isNear = false;
   ownLevel: DiskLevel = DISK_OK;
-  /** Only the leader knows it. */
+  /** The disk level of the cluster as a whole. Only the leader knows it. */
   clusterLevel: DiskLevel = DISK_OK;
-  /** Only the leader knows those of the others. */
+  /** The members whose disks are low. A follower can list only itself; the leader also knows of the others. */
   lowMemberIds: readonly number[] = [];
   /** While true, a leader reads no ingress, and appends no timers. */
   isClosed = false;
@@ -85,18 +97,27 @@ export class StorageReserve {
     this.#checkAtNs = nowNs + (this.isNear ? NEAR_CHECK_INTERVAL_NS : CHECK_INTERVAL_NS);
   }
 
-  /** A follower has reported a low disk. If that is new, it must not wait for the next check. */
+  /**
+   * Call it when a follower has reported a low disk. If the leader did not know that yet, it decides again without
+   * waiting for the next check.
+   */
   onLowFollower(memberId: number): void {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
-  /** Only voters count. A standby may have the key of a replica, which must not make all members take snapshots. */
+  /**
+   * Notes whether the sender of a recovery probe lacks disk space. Only voters count: a standby may have the key of a
+   * replica, and such a key must not be able to make all members take snapshots.
+   */
   onDiskQuery({ memberId, isStorageLow }: DiskQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
     this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
   }
 
-  /** For the services, each term begins with disks that have room. So a leader need not know the last level. */
+  /**
+   * Resets the disk level at an election. The services assume at the start of each term that the disks have room, so a
+   * new leader need not know which level was last logged.
+   */
   onElection(): void {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
@@ -105,7 +126,9 @@ export class StorageReserve {
     this.#show(DISK_OK, []);
   }
 
-  /** Only on a leader that appends. */
+  /**
+   * Decides the disk level of the cluster, and logs it if it has changed. Call it only on a leader that is appending.
+   */
   decide(nowNs: number): void {
     const { config, readiness, membership } = this.#dependencies;
     const { admission, view } = this.#parts;
@@ -185,7 +208,7 @@ export class StorageReserve {
     this.lowMemberIds = lowIds;
   }
 
-  /** @returns false if the log has no room now. */
+  /** Appends the disk level to the log if it has changed. @returns false if the log has no room now. */
   #tryLog(level: DiskLevel): boolean {
     if (level !== this.#loggedLevel) {
       const { clusterClock, publisher } = this.#dependencies;
@@ -196,7 +219,7 @@ export class StorageReserve {
     return level === this.#loggedLevel;
   }
 
-  /** Retention can delete only the log before a snapshot. */
+  /** Asks for a snapshot if disk space is short, because retention can delete only the log before a snapshot. */
   #askForSnapshot(nowNs: number): void {
     const { config } = this.#dependencies;
     const { trySnapshot, view } = this.#parts;

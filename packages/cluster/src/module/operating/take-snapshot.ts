@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** When a member takes a set of snapshots, and the steps by which the set comes to count. */
+/** Decides when a member takes a set of snapshots, and writes, verifies and registers the set. */
 
 import { AeronError, assert, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -33,10 +33,11 @@ export interface SetDependencies {
 }
 
 /**
- * Copies the state of the module. The log must stand at the entry of the snapshot, and may go on when this returns.
+ * Copies the state of the module. The log must be paused at the snapshot's entry, and may continue when this function
+ * returns.
  *
- * @returns a task that writes the copy, and adds it and the snapshots of the services to recording.log. They count only
- * as a set, and only if all can be read.
+ * @returns a task that writes the copy, and then adds it and the snapshots of the services to recording.log. The
+ * snapshots are valid only as a complete set, and only if all of them can be read back.
  */
 export function freezeSnapshotSet(
   dependencies: LogDependencies,
@@ -80,9 +81,9 @@ export function freezeSnapshotSet(
 
 interface FrozenSet {
   readonly place: Pick<RecordingLogEntry, 'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'timestamp'>;
-  /** That of the module. */
+  /** The snapshot of the consensus module. */
   readonly snapshot: NewSnapshot;
-  /** For each service, its recording or `WRITTEN_IN_BACKGROUND`. */
+  /** For each service, the recording id of its snapshot, or `WRITTEN_IN_BACKGROUND`. */
   readonly acknowledgedIds: readonly number[];
 }
 
@@ -103,7 +104,7 @@ function* storeSet(
     }
     yield* makeSnapshotDurable(archive, recordingId);
   }
-  // Otherwise a power cut could leave the snapshot of a log that no longer exists.
+  // The log is made durable first. Otherwise a power cut could leave a snapshot of log entries that no longer exist.
   yield* makeDurable(archive, dependencies.recording.recordingId, logPosition);
   if (!(yield* divergence.approves(logPosition, isLast))) {
     for (const recordingId of recordingIds) {
@@ -115,13 +116,13 @@ function* storeSet(
   for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
     recordingLog.appendSnapshot({ ...place, serviceId, recordingId });
   }
-  // The last one completes the set.
+  // The module's entry comes last, because it marks the set as complete.
   recordingLog.appendSnapshot({ ...place, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
   yield* memberFiles.storeInBackground();
   counters.snapshotCount.increment();
 }
 
-/** @returns the recordings of the services. */
+/** Waits until all services have written their snapshots. @returns the recording ids, indexed by service id. */
 function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: readonly number[]): Task<number[]> {
   const recordingIds: number[] = [];
   for (const [serviceId, id] of acknowledgedIds.entries()) {
@@ -137,13 +138,13 @@ function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: 
   return recordingIds;
 }
 
-/** Lets the leader take snapshots by the length of the log and by time. */
+/** Makes the leader take a snapshot when the log has grown by a set length, or when a set time has passed. */
 export class SnapshotSchedule {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
-  /** A snapshot that has failed is tried again only after another full period. */
+  /** The position and time of the last attempt, so that a failed snapshot is retried only after another full period. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
   /** @param trySnapshot returns false if the member is busy. */

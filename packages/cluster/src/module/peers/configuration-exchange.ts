@@ -2,8 +2,9 @@
 /**
  * Brings all members to the newest configuration, and tells a removed member that it must end. See ADR 204.
  *
- * A member sends its configuration when that changes, to a member whose trailer shows another one, and repeatedly to
- * those that it has lost touch with. The receiver answers if it knows more.
+ * A member sends its configuration in three cases: when the configuration changes, when the trailer of another member
+ * shows a different configuration, and repeatedly to members that it has lost touch with. The receiver answers if it
+ * has newer information.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
@@ -23,26 +24,29 @@ import type { MemberLinks } from './member-links.ts';
 import { versionOf } from './peer-gate.ts';
 
 const REPEAT_INTERVAL_NS = 250_000_000;
-/** Messages that show another configuration come in bursts, so the answers to one member are this far apart. */
+/**
+ * The shortest time between two answers to one member, because messages that show a different configuration come in
+ * bursts.
+ */
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must end waits this long, so that it can answer the tool that has asked for the change. */
 const END_DELAY_NS = 200_000_000;
 /** A member that has moved warns if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
 
-/** Who decides on the configuration: the starting member, and later the consensus rules. */
+/** The part that decides on the configuration: first the starting member, and later the consensus rules. */
 export interface ConfigurationOwner {
   /** Stores a configuration that replaces the present one. */
   adopt(configuration: MemberConfiguration): void;
   isCommitted(): boolean;
-  /** The members that may not know where to find this one. */
+  /** Returns the ids of the members that may not know the address of this member. */
   lostIds(): readonly number[];
 }
 
 interface Ending {
   readonly reason: string;
   readonly configuration: MemberConfiguration;
-  /** An end that the operator has asked for is no failure. A refusal to start is one. */
+  /** True if the operator has asked for this end, so that it is not a failure. False for a refusal to start. */
   readonly isExpected: boolean;
   readonly atNs: number;
 }
@@ -58,7 +62,7 @@ export class ExchangeState {
   repeatAtNs: number;
   /** Whether the member has been in a term since its start. */
   hasServed = false;
-  /** When a member that has moved warns that it reaches nobody. Infinity once it has heard another member. */
+  /** The time at which a moved member warns that it reaches no other member. Infinity once it has heard from one. */
   noticeAtNs: number;
 
   constructor(nowNs: number) {
@@ -138,8 +142,8 @@ export class ConfigurationExchange {
     if (awaitsIncarnation(memberFiles.record) || this.#state.ending !== undefined || this.#state.fork !== undefined) {
       return;
     }
-    // A replica learns the configuration, but can't change it. It may name any address as its own, so an answer to an
-    // unknown address can be read only with the replica's key.
+    // A replica may learn the configuration, but not change it. A replica can claim any address as its own, so an
+    // answer to an unknown address is sent in a way that only the replica's key can read.
     if (identity.startsWith('replica:')) {
       if (!message.isAnswer && versionOf(heard).join() !== versionOf(membership.configuration).join()) {
         this.#answer(senderOf(message), identity);
@@ -183,7 +187,10 @@ export class ConfigurationExchange {
     }
   }
 
-  /** The answer goes to the address that the sender names, because a removed or moved member must get it too. */
+  /**
+   * Sends this member's configuration as an answer. It goes to the address that the sender names, because a removed or
+   * moved member must get it too.
+   */
   #answer(sender: ClusterMember, owner?: Origin['identity']): void {
     const { configuration } = this.#dependencies.membership;
     const senderId = sender.id;
@@ -194,7 +201,10 @@ export class ConfigurationExchange {
     }
   }
 
-  /** If all members have moved at once, only their settings say where the others are. */
+  /**
+   * On a member that has moved, sends the configuration to the addresses that only its settings name. If all members
+   * have moved at once, nothing but their settings says where the other members are.
+   */
   #callNamedMembers(nowNs: number): void {
     const { config, onError, membership } = this.#dependencies;
     const { members } = membership.configuration;
@@ -217,7 +227,11 @@ export class ConfigurationExchange {
     return recordingLog.terms.findLast((term) => term.termBaseLogPosition < position)?.leadershipTermId ?? NULL_VALUE;
   }
 
-  /** Schedules the end of this member. @param configuration omits this member, or lists it at another address. */
+  /**
+   * Schedules the end of this member.
+   *
+   * @param configuration the new configuration, which omits this member or lists it at another address.
+   */
   #end(configuration: MemberConfiguration): void {
     const { members } = configuration;
     const { config, memberFiles, platform, membership } = this.#dependencies;

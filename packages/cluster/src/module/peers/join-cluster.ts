@@ -28,10 +28,10 @@ interface JoinDependencies {
 }
 
 /**
- * Waits without a limit, because the cluster may start later. A member that the cluster knows by its address gets its
- * old id.
+ * Asks the cluster to add this member. It waits without a time limit, because the cluster may start later. If the
+ * cluster already knows the member's address, the member gets its old id.
  *
- * @throws AeronError CLUSTER if the cluster refuses; the reason of the signal.
+ * @throws AeronError CLUSTER if the cluster refuses. If the signal aborts, its reason is thrown.
  */
 export async function joinCluster(
   plan: ConsensusModulePlan,
@@ -95,7 +95,7 @@ export async function joinCluster(
   }
 }
 
-/** @returns a function that reads the consensus channel. It throws if the cluster has refused. */
+/** @returns a function that reads the consensus channel, and that throws if the cluster has refused. */
 function answerReader(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
@@ -113,7 +113,9 @@ function answerReader(
       const fields = message.toObject();
       const configuration = configurationOf(fields);
       const sender = senderOf(fields);
-      // A member answers under any of its names, but not during an election. Then it sends its configuration unasked.
+      // A configuration counts if it answers this join request, under whichever name `join` has reached its sender.
+      // During an election a member does not answer, but sends its configuration unasked. That counts only if `join`
+      // names the sender.
       if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
         if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
           strangerNoticeAtNs = Number.POSITIVE_INFINITY;
@@ -124,9 +126,11 @@ function answerReader(
         return;
       }
       const own = memberLike(configuration.members, config.member);
-      // Until then, another member may get the id. A voter has had its id for longer.
+      // The id is final only when the configuration is committed; until then another member may get it. The id of a
+      // voter is final already, because it dates from an earlier change.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
-        // A standby may have been promoted on purpose, but a learner gets its vote unasked.
+        // A member that is set up as a standby refuses the role of learner, because a learner becomes a voter
+        // automatically. It accepts the role of voter, because it may have been promoted on purpose.
         if (config.isStandby && own.role === 'learner') {
           const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
           refusal = `it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;

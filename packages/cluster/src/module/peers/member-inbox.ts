@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
+/**
+ * Routes every message that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. The owner is the part
+ * of the member that handles the message. See ADR 183.
+ */
 
 import type { Aeron, Header, Image, Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
@@ -38,7 +41,7 @@ const FRAGMENT_LIMIT = 10;
 
 type BackupName = 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot' | 'ChallengeResponse';
 
-/** A request of a backup or a standby. It is not a member, so each request is authenticated by itself. */
+/** A request from a backup or a standby. The sender is not a member, so each request is authenticated separately. */
 export type BackupMessage = { [Name in BackupName]: ClusterMessageFields<Name> & { readonly type: Name } }[BackupName];
 
 export type ConfigurationMessage = MemberConfigurationFields & { readonly type: 'MemberConfiguration' };
@@ -68,13 +71,13 @@ export interface Origin {
   readonly identity: Identity;
   /** Undefined if the message does not name its sender. */
   readonly memberId: number | undefined;
-  /** The wall clock of the sender. Java Aeron does not tell it. */
+  /** The wall clock time of the sender. Undefined for Java Aeron, which does not send it. */
   readonly wallMs: number | undefined;
-  /** Whether the sender has an incarnation id. If so, the gate has compared it with that of this member. */
+  /** Whether the sender has an incarnation id. If so, the gate has already compared it with this member's id. */
   readonly hasIncarnation: boolean;
 }
 
-/** A message whose owner is left out is dropped. */
+/** The handler of each owner. A message is dropped if its owner has no handler. */
 type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
@@ -91,7 +94,7 @@ export interface InboxHandlers {
 type ClusterMessages = typeof CLUSTER_SCHEMA.messages;
 type MessageName = OwnedMessages[keyof OwnedMessages]['type'];
 
-/** @param senderId is left out if the message does not name its sender. */
+/** @param senderId the member id of the sender; omitted if the message does not name its sender. */
 type Deliver = <Owner extends keyof OwnedMessages>(
   header: Header,
   owner: Owner,
@@ -152,7 +155,7 @@ function decodeDiskReport(flyweight: DiskReportFlyweight): DiskReport {
 }
 
 export class MemberInbox {
-  /** Whether a Java member was heard. */
+  /** Whether a message from a Java member has arrived. */
   hasJavaPeer = false;
   readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
@@ -160,7 +163,7 @@ export class MemberInbox {
   readonly #gate: PeerGate;
   /** The argument of the current `poll`. */
   #handlers!: InboxHandlers;
-  /** These two come from the trailer of the current message. */
+  /** This field and the next come from the trailer of the current message. */
   #wallMs: number | undefined;
   #hasIncarnation = false;
 
@@ -169,7 +172,10 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
-    /** A newer member may repeat a message with each heartbeat, so it is reported once for each image. */
+    /**
+     * The images that were reported for a message in a newer format. Each image is reported only once, because a newer
+     * member may repeat such a message with each heartbeat.
+     */
     const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       if (!this.#gate.admitsSender(buffer, offset, length, header)) {
@@ -181,7 +187,8 @@ export class MemberInbox {
         routeRequest(router, buffer, offset, length, header);
       } catch (error) {
         if (isAeronError(error, 'INVALID_MESSAGE')) {
-          dependencies.onError(error); // the duty cycle goes on, or invalid messages could hold up the heartbeats
+          // The error is not thrown. If it ended the duty cycle, invalid messages could delay the heartbeats.
+          dependencies.onError(error);
         } else if (!isAeronError(error, 'FORMAT_TOO_NEW')) {
           throw error;
         } else if (!newerSenders.has(header.context as object)) {

@@ -15,12 +15,18 @@ import type { PeerMessage } from './member-inbox.ts';
 import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
-/** The longest time for which a position is held, and its largest fraction of the heartbeat interval. */
+/** A commit position is held back for at most this time, and at most this fraction of the heartbeat interval. */
 const HOLD_NS = 50_000_000;
 const HOLD_FRACTION = 1 / 4;
-/** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
+/**
+ * A commit position that has advanced by more than this many bytes is sent at once. The follower can't apply the
+ * entries until then, and they fill its receiver window.
+ */
 const MAX_HELD_LENGTH = 4096;
-/** Each link to an endpoint that is no member's costs a publication, so there are few, and they end soon. */
+/**
+ * Limits on the links to endpoints that belong to no member. Each link costs a publication, so there are only a few and
+ * they expire soon.
+ */
 const MAX_STRANGER_COUNT = 8;
 const STRANGER_LIFE_NS = 5e9;
 
@@ -74,9 +80,11 @@ export class MemberLinks {
   }
 
   /**
-   * Like `send`, to a consensus endpoint. The first message only opens the link, so the other side must ask again.
+   * Like `send`, but to any consensus endpoint. The first message only opens the link and is lost, so the other side
+   * must ask again.
    *
-   * @param asker has named the endpoint. If it is a replica, only its key receives the message.
+   * @param asker the identity of the peer that has named the endpoint. If it is a replica, only the holder of its key
+   * can receive the message.
    */
   sendToStranger(endpoint: string, message: PeerMessage, asker?: Identity): void {
     const owner = asker?.startsWith('replica:') ? asker : undefined;
@@ -90,7 +98,10 @@ export class MemberLinks {
     }
   }
 
-  /** Sends in order, without waiting. What can't be sent is dropped. A commit position may be held for `sendDue`. */
+  /**
+   * Sends a message in order, without waiting. A message that can't be sent is dropped. A commit position may be held
+   * back until `sendDue`.
+   */
   send(memberId: number, message: PeerMessage): void {
     const link = this.#links.get(memberId);
     if (link === undefined) {
@@ -138,7 +149,7 @@ export class MemberLinks {
   }
 }
 
-/** A publication that is added again until the media driver accepts it. */
+/** A publication whose creation is retried until the media driver accepts it. */
 export class RetriedPublication {
   publication: ExclusivePublication | undefined;
   readonly #dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>;
@@ -214,9 +225,9 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 }
 
 /**
- * Coalesces the commit positions for one follower (ADR 133). No answer waits for them, and each wakes the follower and
- * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or
- * drops a message.
+ * Coalesces the commit positions for one follower (ADR 133). No answer to a client depends on these messages. Each of
+ * them wakes the follower and its services, which would then compete for a core with the work on the answer. To the
+ * consensus rules, coalescing looks like a network that delays or drops a message.
  */
 export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is held. */
@@ -231,7 +242,7 @@ export class CommitCoalescer {
     this.#holdNs = holdNs;
   }
 
-  /** Sends the message, or holds it in place of an earlier one. */
+  /** Sends the message, or holds it back. It replaces any message that was held before. */
   offer(message: CommitPosition, nowNs: number): void {
     const sent = this.#sent;
     const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
@@ -242,7 +253,7 @@ export class CommitCoalescer {
     }
   }
 
-  /** Sends what is held. */
+  /** Sends the held message, if there is one. */
   flush(): void {
     const message = this.#held;
     if (message !== undefined) {

@@ -29,7 +29,8 @@ export interface GateDependencies {
 }
 
 /**
- * A member without an incarnation asks the others for theirs. One of another incarnation gets an answer, and no more.
+ * The messages of the recovery probe, which are the only ones accepted from another incarnation. A member without an
+ * incarnation uses them to ask the other members for theirs.
  */
 const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
@@ -48,11 +49,14 @@ interface CheckedFields {
 }
 
 export class PeerGate {
-  /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
+  /**
+   * Whether the sender of the current message has a different configuration. If so, the two members may exchange only
+   * their configurations.
+   */
   hasOtherConfiguration = false;
   /**
-   * The address of the last sender that has an incarnation and other members or settings than this one, or is about to
-   * begin one with other members.
+   * The address of the last sender that belongs to another cluster. Such a sender either has an incarnation and differs
+   * from this member in its members or settings, or is about to begin an incarnation with different members.
    */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
@@ -62,8 +66,8 @@ export class PeerGate {
   #hasChangedMembers = false;
   readonly #onError: ErrorHandler;
   /**
-   * Only some messages of Java Aeron carry its versions, so a refusal holds for the whole image. A restarted peer
-   * has a new image.
+   * The images of refused peers. A refusal applies to the whole image, because only some messages of Java Aeron carry
+   * its versions. A restarted peer has a new image.
    */
   readonly #refused = new WeakSet<Image>();
 
@@ -87,7 +91,7 @@ export class PeerGate {
     membership.onChange(update);
   }
 
-  /** Call it before a message is decoded. */
+  /** Whether a message may pass, judging by its image and its trailer. Call it before the message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
     if (this.#refused.has(header.context as Image)) {
       return false;
@@ -104,7 +108,7 @@ export class PeerGate {
     );
   }
 
-  /** @param senderId undefined if the message does not name its sender. */
+  /** Whether a decoded message may pass. @param senderId undefined if the message does not name its sender. */
   admitsMessage(
     message: CheckedFields,
     senderId: number | undefined,
@@ -119,8 +123,9 @@ export class PeerGate {
   }
 
   /**
-   * Call it for a sender that differs. A restored one that has the same members is no stranger: it has no incarnation
-   * that could be newer, and the two can begin theirs as soon as the operator has corrected the settings.
+   * Whether a sender that differs from this member belongs to another cluster. A restored sender with the same members
+   * does not: it has no incarnation that could be newer, and both members can begin an incarnation together once the
+   * operator has corrected the settings.
    */
   #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
     const incarnationField = incarnationFieldOf(buffer, offset, length);
@@ -130,8 +135,9 @@ export class PeerGate {
   }
 
   /**
-   * Only a new member is refused. Others may differ for a while, or no setting could change by one restart after the
-   * other.
+   * Returns the reason to refuse a sender whose policy differs, or undefined. It refuses only if the sender or this
+   * member is new. Established members just cause a warning, because otherwise no setting could be changed by a rolling
+   * restart.
    */
   #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): string | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
@@ -181,7 +187,8 @@ export class PeerGate {
       return `sent a term or position out of range: message=${message.type}`;
     }
     if (message.appVersion !== undefined) {
-      const timeUnit = ClusterTimeUnit[this.#config.timeUnit]; // the message does not carry it
+      // The message has no time unit, so this member's own is used.
+      const timeUnit = ClusterTimeUnit[this.#config.timeUnit];
       return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
     }
     // Old releases send no version, which reads as 0.
@@ -204,7 +211,10 @@ export class PeerGate {
   }
 }
 
-/** A term beyond 2^53 could not be raised any more, and it would be stored. */
+/**
+ * Whether the terms and the position of a message are in range. A term beyond 2^53 would be stored, and could then
+ * never be incremented.
+ */
 function hasValidNumbers(message: CheckedFields): boolean {
   const { candidateTermId = 0, leadershipTermId = 0, logLeadershipTermId = 0, logPosition = 0 } = message;
   return (
@@ -222,7 +232,8 @@ export type TrailerSettings = Pick<
 >;
 
 /**
- * Clock and incarnation id are int64, the other fields int32. The marker fills two, so that no message looks like it.
+ * The layout of the trailer. The clock and the incarnation id are int64, and the other fields are int32. The marker
+ * fills two fields, so that the end of an ordinary message is not mistaken for a trailer.
  */
 const OFFSETS = {
   clusterId: 0,
@@ -239,13 +250,13 @@ const OFFSETS = {
 } as const;
 const TRAILER_LENGTH = 64;
 const MARKER = -0x2c51a3e7;
-/** Replaces the hash of the endpoints if the sender accepts any. */
+/** Stands in for the hash of the endpoints if the sender accepts any endpoints. */
 const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
 /**
- * Replaces the incarnation id of a member that was restored, so that no member that it calls bootstraps a cluster
- * beside it.
+ * A restored member sends this value in place of an incarnation id. It keeps the members that receive it from
+ * bootstrapping a second cluster.
  */
 const AWAITED_INCARNATION = -1;
 const SIGN_BIT = 1 << 31;
@@ -279,12 +290,17 @@ export class ClusterTrailer {
     this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
   }
 
-  /** Each message tells the time of its sender, so a new leader knows that of a quorum before it appends an entry. */
+  /**
+   * Sets the sender's wall clock time. Every message carries it, so a new leader knows the clocks of a quorum before it
+   * appends an entry.
+   */
   setWallMs(wallMs: number): void {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
 
-  /** A member counts as new until it has learnt the incarnation of its cluster. */
+  /**
+   * Sets the incarnation id, and whether the member is new. It is new until it has learnt its cluster's incarnation.
+   */
   setIncarnation(record: StartRecord): void {
     this.buffer.view.setInt32(OFFSETS.isNew, record.incarnationId === undefined ? 1 : 0, true);
     this.buffer.putInt64Unaligned(
@@ -329,7 +345,10 @@ export class ClusterTrailer {
     return settingsDifference(this.#config, settings) ?? this.membersDifference(buffer, start);
   }
 
-  /** @param start of a trailer. @returns how the members of its sender differ, or undefined. */
+  /**
+   * @param start the offset of a trailer in the buffer.
+   * @returns how the sender's members differ from those of this member; undefined if they do not.
+   */
   membersDifference(buffer: AtomicBuffer, start: number): string | undefined {
     const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
     const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
@@ -365,9 +384,11 @@ export function settingsDifference(
 }
 
 /**
- * The two fields of the trailer that tell configurations apart. Those of a fixed cluster come from settings, which may
- * be wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the
- * exact term of the last change, plus 1.
+ * Returns the two fields of the trailer that tell configurations apart.
+ *
+ * The configuration of a fixed cluster comes from settings, which may be wrong. Its first field is a negative hash of
+ * the member ids, and its second field is a hash of the endpoints. For any other cluster, the first field is the exact
+ * term of the last change, plus 1.
  */
 export function versionOf(configuration: MemberConfiguration): [ids: number, endpoints: number] {
   const { changeTermId, members } = configuration;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which messages on the consensus channel count if they come with the key of a replica. Such a key may make a
- * backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the members. See ADR 223.
+ * Decides which messages on the consensus channel are accepted from a sender that has the key of a replica. Such a
+ * sender may make a backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the
+ * members. See ADR 223.
  */
 import type { Image } from '@aeron/client';
 import { AeronError } from '@aeron/core';
@@ -22,7 +23,7 @@ const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'MemberConfiguration',
 ]);
 
-/** What a standby sends in its own name. */
+/** The messages that a standby may send with its own member id. */
 const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
   'CanvassPosition',
   'AppendPosition',
@@ -48,7 +49,7 @@ export class ReplicaGate {
     this.#dependencies = dependencies;
   }
 
-  /** Whether this standby runs with the key of a replica. Its votes would not count. */
+  /** Whether this standby runs with the key of a replica. If so, its votes would not count after a promotion. */
   has(memberId: number): boolean {
     return this.#replicaIds.has(memberId);
   }
@@ -73,7 +74,8 @@ export class ReplicaGate {
     }
     const { type, logLeadershipTermId = -1, leadershipTermId = -1 } = message;
     if (OPEN_MESSAGES.has(type)) {
-      // Without a trailer, the sender would count as a Java member, and that would block all changes of the members.
+      // A configuration without a trailer is dropped. Its sender would count as a Java member, which would block all
+      // changes of the members.
       return hasTrailer || type !== 'MemberConfiguration';
     }
     const sender = this.#dependencies.membership.configuration.members.find(({ id }) => id === senderId);

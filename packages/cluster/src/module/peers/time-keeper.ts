@@ -32,11 +32,13 @@ export class TimeKeeper {
       this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
     }
     if (message.type === 'NewLeadershipTerm') {
-      clusterClock.advanceTo(message.timestamp); // a follower stores the term before it reads an entry of it
+      // A follower stores the new term, with a timestamp, before it reads any entry of that term. So it needs the time
+      // now.
+      clusterClock.advanceTo(message.timestamp);
     }
   }
 
-  /** A new leader needs the time at once, for the term that it stores. */
+  /** Updates cluster time before a term is stored, because a new leader needs the time for that term at once. */
   onEffect(effect: Effect): void {
     if (effect.type === 'storeTerm') {
       this.poll();
@@ -50,7 +52,8 @@ export class TimeKeeper {
     const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
     this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
     const isLeader = this.#view.role === 'LEADER';
-    // The downtime must be made up for before the first entry. A later step would expire new timers and keys early.
+    // At a start, cluster time must jump over the downtime before the first entry is appended. A later jump would make
+    // new timers and idempotency keys expire early.
     const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
     this.#isStarting &&= this.#view.electionState !== 'CLOSED';
     clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasJavaPeer(), loggedMs) : undefined);
@@ -74,7 +77,8 @@ export class TimeKeeper {
 
 /**
  * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
- * processor can't receive, so it must not conclude that the others were silent. No rule depends on time for its safety.
+ * processor can't receive, so it must not conclude that the other members were silent. This is safe, because no safety
+ * rule of the consensus depends on time.
  */
 export class AwakeClock {
   readonly #longestStepNs: number;

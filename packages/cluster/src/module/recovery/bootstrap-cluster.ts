@@ -12,9 +12,15 @@ import { awaitsIncarnation, mayBootstrap, type StartInfo } from '../../consensus
 import { randomId } from '../../files/member-record.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-/** A longer pause between two polls does not count as listening, because the media driver may have stood still too. */
+/**
+ * At most this much of the time between two polls counts as listening. During a longer pause, the media driver may have
+ * been paused too.
+ */
 const LONGEST_POLL_GAP_NS = 200_000_000;
-/** A member that has chosen an incarnation id answers again within this many election timeouts, unless it has ended. */
+/**
+ * For how many election timeouts a voter counts as running after its last query. A member that has chosen an
+ * incarnation id is heard again within this time, unless it has ended.
+ */
 const CHOOSING_PATIENCE = 10;
 
 export class ClusterBootstrap {
@@ -31,7 +37,7 @@ export class ClusterBootstrap {
     this.#polledNs = dependencies.platform.clock.nanoTime();
   }
 
-  /** Whether the member has listened long enough to hear each cluster that lists its address. */
+  /** Whether the member has listened long enough to have heard from any cluster that lists its address. */
   get hasListened(): boolean {
     return this.#listenNs <= 0;
   }
@@ -49,16 +55,17 @@ export class ClusterBootstrap {
   }
 
   /**
-   * A member that still listens does not answer, because the others would use its disk id to bootstrap a cluster that
-   * includes it. They repeat their query. A restored member does answer, but without its disk id, so that a member with
-   * a higher member id leaves the bootstrap to it.
+   * A member that is still listening does not answer, because the other members would use its disk id to bootstrap a
+   * cluster that includes it. They will repeat their query. A restored member does answer, but without its disk id.
+   * That makes members with a higher member id leave the bootstrap to the restored member.
    *
    * @returns the disk id for the answer to a `DiskQuery`: 0 to withhold it, and undefined to send no answer.
    */
   diskIdForAnswer(): number | undefined {
     const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
-    // The only voter stays silent too, because a learner would conclude from its answer that there is nothing to copy.
+    // A cluster's only voter also stays silent while it listens. A learner would conclude from an answer that there is
+    // nothing to copy.
     const isListening =
       !this.hasListened && (record.incarnationId === undefined || membership.voters.otherIds.length === 0);
     if (isListening) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the details for `judgeDisk`. It verifies all that the member would load: one set of snapshots, and the log
- * after it. Each file may be intact by itself, so it also reads what the record says about them. It writes nothing.
+ * Gathers the details for `judgeDisk`, without writing anything. It verifies all data that the member would load: one
+ * set of snapshots, and the log after it. Files can be intact and still not belong together, so it also reads what the
+ * member's record says about them.
  */
 
 import { ArchiveError, type RecordingDescriptor } from '@aeron/archive';
@@ -39,7 +40,7 @@ interface Range extends LogExtent {
   readonly recordingId: number;
 }
 
-/** It has no means to change the member's files. */
+/** A view of the member's disk that has no methods to change the member's files. */
 interface Disk {
   readonly archive: ArchiveSession;
   readonly config: ConsensusModuleConfig;
@@ -49,13 +50,19 @@ interface Disk {
 }
 
 export interface InspectedDisk extends DiskInfo {
-  /** What the newest intact snapshots name. Such a file is whole, unless it is short or marked as unverified. */
+  /**
+   * The service files that the newest intact snapshots name. Such a file is complete, unless it is too short or marked
+   * as unverified.
+   */
   readonly intactFiles: FileLists;
-  /** Set if only blocks that the services need keep a newer set of snapshots from being the base. */
+  /**
+   * Set if the member could start from a newer set of snapshots, except that file blocks which the services need are
+   * missing.
+   */
   readonly incompleteFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
 }
 
-/** The recordings must have stopped. */
+/** Verifies the member's snapshots and log. Their recordings must have stopped. */
 export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
   const { entries, terms } = disk.recordingLog;
   const { record } = disk.memberFiles;
@@ -95,7 +102,10 @@ export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
   return { ...info, ...files };
 }
 
-/** When a recording was created, and the random session id of its first stream. An extension changes neither. */
+/**
+ * Returns a text that identifies a recording: its creation time, and the random session id of its first stream.
+ * Extending the recording changes neither.
+ */
 export function originOf({ originalChannel, startTimestamp }: RecordingDescriptor): string {
   return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
@@ -137,7 +147,7 @@ function* checkFiles(
   return { intactFiles: lists, incompleteFiles: reason === undefined ? undefined : { lists, reason } };
 }
 
-/** @param log the part behind the snapshots to load. */
+/** Verifies the log. @param log the part of the log after the snapshots that the member would load. */
 export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   const { recordingId, startPosition } = log;
   try {
@@ -157,7 +167,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
   }
 }
 
-/** Reads the log where the last stored term with entries begins. */
+/** Takes the last stored term that has entries, and reads which term the log itself begins at that position. */
 function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
@@ -169,7 +179,10 @@ function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   return isPadding ? [] : [{ stored, logged: terms[0] }];
 }
 
-/** Finds the last term that begins after the stored commit position. The record may be older than the log. */
+/**
+ * Finds the last term that begins in the log after the stored commit position. The member's record may be older than
+ * the log, and may not know that term.
+ */
 function* readLastTerm(disk: Disk, log: Range): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);

@@ -49,7 +49,8 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
   const { memberFiles, platform, recordingLog } = disk;
   const { repairCause, plan, incarnationId, room, mayDiscard } = installation;
   if (repairCause.kind !== 'EMPTY') {
-    // An archive that has lost recordings may give their ids to the copies. After a crash, the disk could look intact.
+    // The cause is stored first. An archive that has lost recordings may reuse their ids for the copies, so after a
+    // crash the disk could wrongly look intact.
     memberFiles.change({ repairCause });
   }
   const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(disk)];
@@ -84,8 +85,8 @@ export function* installSnapshot(disk: Disk, installation: Installation): Task<b
 }
 
 /**
- * Copies the planned snapshots from the first member that delivers them. There may be nothing to copy, because position
- * 0 has snapshots only if the log was seeded with them.
+ * Copies the planned snapshots from the first member that delivers them. If the plan begins at position 0, there is
+ * usually nothing to copy: that position has snapshots only if the log was seeded with them.
  *
  * @returns undefined if the copy has failed, or does not fit on the disk.
  */
@@ -133,7 +134,8 @@ function* fetchSnapshots(disk: Disk, { disks, plan, files, room }: Installation)
 }
 
 /**
- * Creates an empty log. It records a publication with the same parameters as that of a leader, and publishes nothing.
+ * Creates an empty log. It opens a publication with the same parameters as a leader's log, starts to record it, and
+ * publishes nothing.
  *
  * @returns the id of the recording.
  */
@@ -167,8 +169,8 @@ function namedRecordings({ recordingLog }: Disk): number[] {
 }
 
 /**
- * Keeps only the ids of the cluster's own recordings. An id from a damaged file may name a recording of the
- * application, or one that the archive will create later.
+ * Filters the ids down to the cluster's own recordings. An id from a damaged file may name a recording of the
+ * application, or a recording that the archive will create later.
  */
 function* ofCluster({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
   const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];

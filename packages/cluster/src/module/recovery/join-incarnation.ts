@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes a member part of a cluster: it finds out which incarnation its data belongs to, and stores the id of that one.
+ * Makes a member part of a cluster. The member finds out which incarnation its data belongs to, and stores that
+ * incarnation's id.
  */
 
 import type { Task } from '@aeron/core/internal';
@@ -18,10 +19,12 @@ const NO_PROBE_RESULT: ProbeResult<DiskReport> = {
 };
 
 /**
- * For a member that keeps its disk. It ends at once if the record names an incarnation. Otherwise it asks the other
- * members until it can join their incarnation, or bootstrap a new one with them.
+ * Finds the incarnation of a member that keeps the data on its disk. The task ends at once if the member's record names
+ * an incarnation. Otherwise it asks the other members until this member can join their incarnation, or bootstrap a new
+ * one with them.
  *
- * @returns false if the member needs a repair after all. @throws ConfigurationError if it refuses to start.
+ * @returns false if the member needs a repair after all.
+ * @throws ConfigurationError if the member refuses to start.
  */
 export function* findIncarnation(dependencies: ModuleDependencies, member: StartingMember): Task<boolean> {
   const { record } = dependencies.memberFiles;
@@ -43,7 +46,7 @@ export function* findIncarnation(dependencies: ModuleDependencies, member: Start
 
 /**
  * Stores the id of the incarnation that the member has bootstrapped or joined.
- * @param more is stored in the same step.
+ * @param more further changes to the member's record, which are stored in the same step.
  */
 export function joinIncarnation(
   { config, memberFiles, notice }: ModuleDependencies,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member that installs snapshots keeps its old data until the switch, if it has room for both. Otherwise it first
- * deletes what the switch would throw away. It keeps its votes and the end of its log, so it is then like a member
- * whose snapshots are damaged. See ADR 259.
+ * Frees disk space for an installation of snapshots. A member keeps its old data until it switches to the new data, if
+ * it has room for both. Otherwise it deletes the old data first. It still keeps its votes and the end of its log, so it
+ * is then like a member whose snapshots are damaged. See ADR 259.
  */
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';
@@ -14,15 +14,17 @@ import { describeRecording, purgeRecording, purgeSegments } from '../../recordin
 import { type ModuleDependencies, usableBytesOf } from '../base/module-dependencies.ts';
 
 const SUBJECT = 'room';
-/** The archive stores a pending deletion on the disk before it frees anything. */
+/**
+ * The free space that a deletion needs, because the archive writes a pending deletion to disk before it frees anything.
+ */
 const DELETION_LENGTH = 16 * 1024;
 
 type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 
 export class RepairRoom {
-  /** Then the old disk can't be used after all. */
+  /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
   hasDiscarded = false;
-  /** The member's old recordings. Undefined while the cluster may need its old data. */
+  /** The member's old recordings, which may be deleted for room. Undefined while the cluster may need the old data. */
   spareRecordingIds: readonly number[] | undefined;
   readonly #disk: Disk;
   /** The snapshots whose files did not fit. */
@@ -33,7 +35,7 @@ export class RepairRoom {
     this.#disk = disk;
   }
 
-  /** @returns false if it is no use to copy the snapshots at this position now. */
+  /** Frees space for the snapshots at this position. @returns false if copying them now would be pointless. */
   *makeForSnapshots(logPosition: number): Task<boolean> {
     if (this.#tooLarge?.logPosition === logPosition) {
       return yield* this.makeForFiles(logPosition, this.#tooLarge.lists);
@@ -46,7 +48,11 @@ export class RepairRoom {
     return true;
   }
 
-  /** Only the snapshots can tell which files are still needed. So the end of one makes way, and is copied again. */
+  /**
+   * Frees space after a copy of snapshots has failed on a full disk. It first deletes the old recordings, and the next
+   * time shortens the longest service file, whose end is copied again later. It deletes no whole file, because only the
+   * snapshots can tell which files are still needed.
+   */
   *onFailedCopy(error: unknown): Task<void> {
     if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
       if (this.hasDiscarded) {
@@ -56,7 +62,7 @@ export class RepairRoom {
     }
   }
 
-  /** @returns whether these files fit. */
+  /** Frees space for the service files that the snapshots name. @returns whether the files fit. */
   *makeForFiles(logPosition: number, lists: FileLists): Task<boolean> {
     const disk = this.#disk;
     const { storageReserveBytes } = disk.config;
@@ -65,7 +71,8 @@ export class RepairRoom {
       yield* this.#discardRecordings();
       this.#deleteOtherFiles(lists);
     }
-    // The others may be below their reserve too, and need this member to delete.
+    // The files may use a part of the disk reserve. The other members may be below their reserves too, and need this
+    // member before they can delete anything.
     const neededBytes = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveBytes);
     const fits = usableBytesOf(disk) >= neededBytes;
     this.#tooLarge = fits ? undefined : { logPosition, lists };
@@ -100,7 +107,10 @@ export class RepairRoom {
     return sum;
   }
 
-  /** The snapshots become invalid first, so that no start after a crash loads one whose log or files are gone. */
+  /**
+   * Deletes the old recordings. The snapshots are invalidated first, so that a start after a crash never loads a
+   * snapshot whose log or files are gone.
+   */
   *#discardRecordings(): Task<void> {
     const { archive, notice, recordingLog, membership } = this.#disk;
     if (this.hasDiscarded || !this.spareRecordingIds?.length) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks the other members what they have on their disks, and tells them what this one has. */
+/** Asks the other members what they have on their disks, and tells them what this member has. */
 
 import { isAeronError, type Task } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
@@ -12,9 +12,12 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
-/** The limit keeps a report with ten services within one message at the shortest term length. */
+/**
+ * How many of the newest snapshot sets a report lists. With this limit, a report for ten services fits one message at
+ * the shortest term length.
+ */
 const NEWEST_SETS = 10;
-/** The wait for answers doubles up to this many election timeouts, as that of a ballot does. */
+/** The longest wait for answers, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
 const LONGEST_WAIT = 2 ** MOST_BALLOT_DOUBLINGS;
 
 const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
@@ -37,7 +40,7 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   snapshots: [],
 };
 
-/** Leaves out the disks of other clusters. */
+/** Returns the reports without those that come from another incarnation. */
 export function ofIncarnation(disks: readonly DiskReport[], incarnationId = NO_INCARNATION): DiskReport[] {
   return disks.filter(
     (disk) => incarnationId === NO_INCARNATION || [incarnationId, NO_INCARNATION].includes(disk.incarnationId),
@@ -62,14 +65,17 @@ export class RecoveryProbe {
   }
 
   /**
-   * @param memberIds by default the other voters.
-   * @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait
-   * longer.
+   * Asks members what they have on their disks.
+   *
+   * @param memberIds the members to ask; by default the other voters.
+   * @returns the answers from members of this cluster, when all have arrived or the wait is over. Late answers make the
+   * next wait longer.
    */
   *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
     const { membership } = this.#dependencies;
     for (;;) {
-      // The answers are counted against the voters, so they are void when those change.
+      // A majority of answers is relative to the current voters. So the probe is repeated if the configuration changes
+      // meanwhile.
       const { changeTermId } = membership.configuration;
       const reports = yield* this.#askOnce(memberIds ?? membership.voters.otherIds);
       if (membership.configuration.changeTermId === changeTermId) {
@@ -82,7 +88,7 @@ export class RecoveryProbe {
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
     const { changeTermId } = membership.configuration;
-    // Random, because an answer to an earlier process of this member must not count.
+    // The id is random, so that an answer meant for an earlier process of this member does not match.
     const correlationId = platform.host.randomInt32() >>> 0;
     const isStorageLow = this.#dependencies.counters.diskLevel.get() !== DISK_OK;
     const reports = new Map<number, DiskReport>();
@@ -122,7 +128,7 @@ export class RecoveryProbe {
         this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), longestNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
-      // A Java member reports nothing more.
+      // A Java member does not answer the probe, so its `CanvassPosition` stands in for the answer.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
         this.#take({ ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
@@ -138,7 +144,8 @@ export class RecoveryProbe {
   }
 
   /**
-   * Answers with what the record says. Unless `info` says otherwise, the member has nothing that others can rely on.
+   * Answers a query from the member's record. By default the answer says that the member has no data that others can
+   * rely on; `info` can override that.
    */
   answer({ correlationId, memberId }: DiskQuery, info: Partial<DiskReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
@@ -149,7 +156,10 @@ export class RecoveryProbe {
     this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, initialMembers, ...info });
   }
 
-  /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */
+  /**
+   * Answers a query on behalf of a running member. If the archive fails, no answer is sent and the asking member
+   * repeats its query.
+   */
   report(query: DiskQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
     const send = (startPosition: number): void => {
@@ -179,7 +189,7 @@ export class RecoveryProbe {
           if (error === undefined) {
             send(relevantId);
           } else if (!isAeronError(error, 'CLOSED')) {
-            onError(error); // a member that closes ends its own requests
+            onError(error); // CLOSED is no error: a member that closes ends its own requests
           }
         },
       },

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While a member runs, it keeps its record up to date, and watches for what it lacks: data that the archive has found
- * damaged, or log that the others have deleted. The next start then installs a snapshot. See ADR 182.
+ * Keeps the record of a running member up to date, and watches for missing data. Data is missing if the archive has
+ * found it damaged, or if the other members have deleted log that this member still needs. The next start then installs
+ * a snapshot. See ADR 182.
  */
 
 import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
@@ -35,10 +36,10 @@ import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
-/** The greeting must fit a message at the shortest term length. */
+/** The most archives that the greeting to the services lists. It must fit one message at the shortest term length. */
 const MAX_ARCHIVE_COUNT = 10;
 
-/** Afterwards the member neither loads these snapshots nor offers them to others. */
+/** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
 export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskInfo['unusable']): void {
   const { memberFiles, onError, recordingLog } = dependencies;
   for (const { logPosition, reason } of unusable) {
@@ -51,7 +52,10 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
   }
 }
 
-/** Tells our own services which messages they may use, the incarnation id, the voters, and who has their files. */
+/**
+ * Sends the greeting to services of this implementation. It tells them which messages they may use, the incarnation id,
+ * the voters, and which archives have copies of their files.
+ */
 export function greetServices({ archive, config, memberFiles, membership, serviceLink }: Greeter): void {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
   serviceLink.post('ModuleGreeting', {
@@ -66,7 +70,10 @@ export function greetServices({ archive, config, memberFiles, membership, servic
 type Greeter = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
 
 export class RecoveryWatch {
-  /** The leader lacks entries that this member knows to be committed. No snapshot may replace them. */
+  /**
+   * Whether the leader lacks entries that this member knows to be committed. If so, no installed snapshot may replace
+   * those entries.
+   */
   hasRefusedLeader = false;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -80,7 +87,7 @@ export class RecoveryWatch {
   /** End of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
   #lastReason = '';
-  /** A new request of a service does not wait for the next check. */
+  /** The last rewrite request of a service that `poll` has seen. A new request triggers a check at once. */
   #seenRequest: object | undefined;
 
   /** @param isGreeted whether the services understand `greetServices`. */
@@ -159,7 +166,10 @@ export class RecoveryWatch {
     }
   }
 
-  /** An election in which the log does not grow may mean that the others have deleted what this member needs. */
+  /**
+   * Checks whether the other members have deleted log that this member needs. The sign of that is an election during
+   * which the log does not grow.
+   */
   *#checkReach(): Task<void> {
     const { onError, recording, recordingLog } = this.#dependencies;
     const logPosition = recording.position;
@@ -186,7 +196,10 @@ export class RecoveryWatch {
     }
   }
 
-  /** A member that can record nothing never reaches the entries that would free its disk. Newer snapshots skip them. */
+  /**
+   * Requests an installation of newer snapshots if the disk is exhausted. A member that can't record anything would
+   * never reach the log entries that free its disk. Newer snapshots let it skip those entries.
+   */
   #checkRoom(disks: readonly DiskReport[], endPosition: number): void {
     const dependencies = this.#dependencies;
     const isOvertaken = disks.some(({ snapshots }) => snapshots.some(({ logPosition }) => logPosition > endPosition));
@@ -203,7 +216,10 @@ export class RecoveryWatch {
     }
   }
 
-  /** A cluster gets its id when its last Java member has been replaced. */
+  /**
+   * Tries to find an incarnation id for a cluster that has none. A cluster gets its id when its last Java member has
+   * been replaced.
+   */
   *#findIncarnation(): Task<void> {
     const { memberFiles, membership } = this.#dependencies;
     const probeResult = { disks: yield* this.#recoveryProbe.ask(), hasJavaMember: false };
@@ -234,7 +250,12 @@ export class RecoveryWatch {
     }
   }
 
-  /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
+  /**
+   * Reacts to damage in the member's recordings.
+   *
+   * @param isNeeded whether the next start needs the damaged data. If not, the data matters only to other members that
+   * may ask for it.
+   */
   *#repair(reason: string, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;
     const isNew = reason !== this.#lastReason;
@@ -254,16 +275,19 @@ export class RecoveryWatch {
         throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }
     } else if (membership.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
-      // The services have the only intact copy of the state.
+      // No other voter can repair this member. Its services have the only intact copy of the state, so it takes a
+      // snapshot.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
       readiness.report(REPAIR_SUBJECT, reason);
       yield* this.#transferLeadership();
-      throw restartRequest(reason); // the start finds the damage again
+      throw restartRequest(reason); // the next start finds the damage again, and repairs it
     }
   }
 
-  /** A leadership transfer saves the others from waiting for a timeout. */
+  /**
+   * Transfers leadership if this member leads, so that the other members need not wait for a timeout when it leaves.
+   */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;

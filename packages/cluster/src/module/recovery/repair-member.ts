@@ -52,9 +52,11 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
 }
 
 /**
+ * Asks the other members for their data, and installs it.
+ *
  * @param logEnd a log position at or beyond all that the member has acknowledged. Undefined if that is unknown.
- * @returns false if no repair is possible, and the member uses its outdated disk after all. With any other cause than
- * an outdated disk, the task waits until it can repair the member.
+ * @returns false if the disk is only outdated and no repair is possible; the member then uses that disk after all. For
+ * any other cause, the task waits until it can repair the member.
  */
 export function* repairMember(
   disk: Disk,
@@ -72,7 +74,8 @@ export function* repairMember(
     checkDirectory(disk, repairCause);
     const probeResult = yield* nextProbe();
     checkHasSource(disk, repairCause);
-    // If all members wait for repairs, none offers snapshots. But their archives still serve the files of services.
+    // A member that lacks only service files tries to copy just those. If all members wait for repairs, none of them
+    // offers snapshots, but their archives still serve the files.
     const isMissingOnlyFiles =
       incompleteFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
     if (
@@ -114,7 +117,10 @@ function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void
   }
 }
 
-/** Refuses to start the only voter without its data, if the cluster has had other members. Nobody can repair it. */
+/**
+ * Refuses to start if this member is the only voter, lacks its data, and the cluster has had other members. No member
+ * could repair it then.
+ */
 export function checkHasSource(dependencies: ModuleDependencies, cause: RepairCause): void {
   const { membership } = dependencies;
   const { kind } = cause;

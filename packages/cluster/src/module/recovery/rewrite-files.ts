@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The last source for damaged blocks is the member's own log: a start cuts the files back to its snapshots, and the
- * replay writes the rest again. See ADR 261.
+ * Repairs damaged file blocks from the member's own log, as a last resort. A start truncates the files to their lengths
+ * in the snapshots that it loads, and the replay of the log writes the rest again. See ADR 261.
  */
 import type { Task } from '@aeron/core/internal';
 import { type LogExtent, recoveryBases } from '../../consensus/plan-recovery.ts';
@@ -18,7 +18,10 @@ function lengthIn(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
 }
 
-/** @returns the positions of the snapshots that a start must pass over to write as much as possible again. */
+/**
+ * @returns the positions of the newer snapshots that a start must skip, so that the replay rewrites as much of the
+ * missing data as possible.
+ */
 export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
   const { entries, terms } = disk.recordingLog;
   const recordingId = terms.at(-1)?.recordingId ?? -1;
@@ -41,7 +44,12 @@ export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: Copie
   return bases.slice(0, best.index).map(({ logPosition }) => logPosition);
 }
 
-/** Refuses the requests of running services for which the log is too short. @returns the reason for a restart. */
+/**
+ * Handles the requests of running services to rewrite a file. A request is refused if the log does not reach back far
+ * enough.
+ *
+ * @returns the reason for a restart, if the log can rewrite a file.
+ */
 export function* answerRewriteRequests(dependencies: LogDependencies): Task<string | undefined> {
   const { archive, config, recording, recordingLog, serviceLink } = dependencies;
   const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The snapshots that standby nodes take for this member: their announcement, and their copy. */
+/** Receives the announcements of snapshots that standby nodes have taken, and copies those snapshots to this member. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, ignoring, type Task, toError, until } from '@aeron/core/internal';
@@ -13,7 +13,10 @@ import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const MAX_WAITING = 64;
-/** A running service writes its buffers every two seconds. */
+/**
+ * The interval and the number of checks for files that a running service has yet to write. A service writes its buffers
+ * every two seconds.
+ */
 const WRITE_WAIT_NS = 1e9;
 const WRITE_WAIT_COUNT = 10;
 /** An endpoint becomes part of a channel, so it must not contain further parameters. */
@@ -118,8 +121,10 @@ export function* fetchStandbySnapshots(
 }
 
 /**
- * @param source undefined while the services run. They write the same bytes, so the member only waits for those and
- * syncs them.
+ * Makes sure that the member has the service files that a set of snapshots names.
+ *
+ * @param source where to copy the files from; undefined while the services run. Running services write the same bytes
+ * themselves, so the member only waits for those bytes and syncs them.
  */
 function* completeFiles(
   { config, platform, recordingLog }: ModuleDependencies,

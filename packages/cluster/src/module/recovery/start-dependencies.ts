@@ -8,7 +8,9 @@ import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import type { RecoveryProbe } from './recovery-probe.ts';
 
-/** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
+/**
+ * The subject under which `Readiness` reports a repair, from the discovery of its cause until the member has caught up.
+ */
 export const REPAIR_SUBJECT = 'repair';
 
 export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };

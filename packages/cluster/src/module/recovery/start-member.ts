@@ -66,7 +66,9 @@ import { type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
-/** A disk that damages each new copy must not be filled with them. */
+/**
+ * The most installations in one start. Without a limit, a disk that damages each new copy would fill up with copies.
+ */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
   'WARNING: this archive does not verify the log. A power failure can lose answered messages, unless the archive has ' +
@@ -82,7 +84,7 @@ export interface StartedMember extends Peers {
   /** A member that runs an extension has neither `hangWatch` nor `serviceProgress`. */
   readonly hangWatch?: HangWatch;
   readonly serviceProgress?: ServiceProgress;
-  /** Whether the services are of this implementation. */
+  /** Whether the services are of this implementation, and so understand the greeting of `greetServices`. */
   readonly isGreeted: boolean;
 }
 
@@ -105,7 +107,8 @@ export function* startMember(
   if (syncLevel === undefined) {
     dependencies.notice(UNPROTECTED_WARNING);
   } else {
-    // This comes before the member's own repair, which may wait for a member that needs these files.
+    // The member shares its service files before its own repair. That repair may wait for another member that needs
+    // these files.
     shareFiles(archive, config).onDone = ({ error }) => {
       if (error !== undefined && !isAeronError(error, 'CLOSED')) {
         dependencies.onError(error);
@@ -187,7 +190,7 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
-        yield* polling(member, member.listen()); // it may learn of other voters, which can repair it
+        yield* polling(member, member.listen()); // by listening, it may learn of other voters that can repair it
       }
       checkHasSource(disk, repairCause);
     }
@@ -199,7 +202,9 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
         readiness.report(REPAIR_SUBJECT, `it is being repaired: ${repairCause.reason}`);
       }
       if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
-        memberFiles.change({ repairCause }); // the log may look whole by now, and its commit file can be lost too
+        // The cause is stored because the next start may not find it again: the log may look intact by now, and its
+        // commit file can be lost too.
+        memberFiles.change({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
       const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
@@ -281,7 +286,10 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
   return isComplete ? yield* inspect() : info;
 }
 
-/** A killed module may have left its log or a snapshot active. A recording has an end only when it has stopped. */
+/**
+ * Stops the recordings of the log and the snapshots that a killed module has left active. A recording has an end
+ * position only when it has stopped.
+ */
 function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   for (const { recordingId } of [...recordingLog.terms.slice(-1), ...recordingLog.snapshots]) {
     if ((yield* describeRecording(archive, recordingId))?.stopPosition === NULL_VALUE) {
@@ -290,7 +298,7 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
   }
 }
 
-/** Stores what follows from the verdict on a disk that is used. */
+/** Updates the member's files according to the verdict, once the member has decided to use the data on its disk. */
 function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTerm }: Verdict): void {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
@@ -302,9 +310,11 @@ function acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnproven, unstoredTe
 }
 
 /**
- * Finds the recording of the log, or creates an empty one: a term can only be stored with a recording.
+ * Finds the recording of the log. If there is none it creates an empty one, because a term can only be stored with a
+ * recording.
  *
- * @param keepsOrigin false for a Java archive, whose replication replaces the entry of an empty recording.
+ * @param keepsOrigin whether to store the origin of the recording. False for a Java archive, whose replication replaces
+ * the catalog entry of an empty recording.
  */
 function* openLog(
   disk: Disk,
@@ -339,7 +349,10 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
   }
 }
 
-/** Invalidates snapshots beyond the end of the log, because the log may continue with entries that they don't have. */
+/**
+ * Invalidates snapshots beyond the end of the log, because the log may continue with other entries than the snapshots
+ * contain.
+ */
 function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
   const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);
   for (const entry of lost) {

@@ -25,7 +25,7 @@ import { ClusterBootstrap } from './bootstrap-cluster.ts';
 import type { Disk, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
-/** The voters that run have answered after this many election timeouts. */
+/** After this many election timeouts, all running voters are assumed to have answered. */
 const PATIENCE = 2;
 
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
@@ -83,17 +83,20 @@ export class StartingMember {
     this.#configurations.close();
   }
 
-  /** Ends when the member has heard each cluster that lists its address. A member that must end never gets further. */
+  /**
+   * Ends when the member has listened long enough to have heard from any cluster that lists its address. The task never
+   * ends if the member has learnt that it must terminate.
+   */
   *listen(): Task<void> {
     const { exchangeState } = this.#peers;
     yield* until('LISTEN', () => (this.#bootstrap.hasListened && exchangeState.ending === undefined) || undefined);
   }
 
   /**
-   * Begins a series of recovery probes, at most one in each election timeout. If it lasts long, the operator is told
-   * why.
+   * Begins a series of recovery probes, at most one in each election timeout. If the series lasts long, the operator is
+   * told why.
    *
-   * @param ownReport goes into this member's answers to the recovery probes of the others from now on.
+   * @param ownReport what this member says about itself from now on, when it answers the probes of other members.
    */
   beginProbes(ownReport: OwnReport, repairCause: RepairCause | undefined): NextProbe {
     const { config, counters, memberFiles, platform, membership } = this.#disk;
@@ -103,7 +106,8 @@ export class StartingMember {
     let askedNs = Number.NEGATIVE_INFINITY;
     let disks: readonly DiskReport[] = [];
     return function* (this: StartingMember) {
-      // A restored member withholds its disk id while it listens. It may decide only on answers from after that time.
+      // A restored member withholds its disk id while it listens. It may decide only on answers that it gets
+      // afterwards, so it finishes listening before it asks.
       if (awaitsIncarnation(memberFiles.record) || membership.voters.otherIds.length === 0) {
         yield* this.listen();
       }
@@ -182,8 +186,9 @@ export class StartingMember {
   }
 
   /**
-   * Records that a member of another cluster has called this one. The refusal to start must outlast the process,
-   * because a supervisor restarts the member again and again, and at one start the other cluster may be silent.
+   * Stores that a member of another cluster has contacted this member. The resulting refusal to start must outlast the
+   * process: a supervisor restarts the member again and again, and during one of those starts the other cluster may be
+   * silent.
    */
   #storeStranger(): void {
     const { memberFiles } = this.#disk;

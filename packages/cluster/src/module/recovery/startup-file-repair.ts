@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gets the files of the services from the other members, for the member's own snapshots or for copied ones. See
- * ADR 238.
+ * Copies the files of the services from the other members. The files belong either to the member's own snapshots or to
+ * snapshots that it has copied. See ADR 238.
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, type Task } from '@aeron/core/internal';
@@ -30,7 +30,10 @@ export class StartupFileRepair {
   readonly #disk: Disk;
   readonly #copier: FileCopier;
   #lastFailure = '';
-  /** What the last attempt has left, if the member with the snapshots has answered throughout. */
+  /**
+   * The data that was still missing after the last attempt. It is set only if the member that has the snapshots
+   * answered throughout that attempt.
+   */
   #lastMissingData: string | undefined;
 
   /** @param intact the files that this member is known to have. */
@@ -40,7 +43,8 @@ export class StartupFileRepair {
   }
 
   /**
-   * Any member can help, also one that waits for a repair itself: the snapshot says what each file must be.
+   * Copies as much of the wanted files as the other members have. Any member can serve as a source, even one that waits
+   * for a repair itself, because the snapshot says what each file must contain.
    *
    * @param firstId the member to ask first.
    * @throws Error if the disk of this member fails.
@@ -67,10 +71,12 @@ export class StartupFileRepair {
   }
 
   /**
-   * The member goes on without blocks only if its services can, and if the first member has twice shown that it lacks
-   * them too. Once is not enough, because its retention may just have deleted the snapshots with their files.
+   * Copies the wanted files, and decides whether the result is good enough. Missing blocks are accepted only if the
+   * services can run without them, and if the member `firstId` has twice shown that it lacks them too. Once is not
+   * enough, because that member's retention may just have deleted the snapshots with their files.
    *
-   * @returns whether the member may use the snapshots. @throws as `copy`.
+   * @returns whether the member may use the snapshots.
+   * @throws as `copy`.
    */
   *complete(wanted: FileLists, firstId?: number): Task<boolean> {
     const { config, onError, platform } = this.#disk;
@@ -79,7 +85,7 @@ export class StartupFileRepair {
       ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
     );
     const first = needed ?? incomplete[0];
-    // The length of a growing file is left out, because it is another in each snapshot.
+    // The text leaves out where the missing range ends, because a growing file has a different length in each snapshot.
     const missingData = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
     if (first === undefined || (needed === undefined && hasFirstAnswered && missingData === this.#lastMissingData)) {
       return true;

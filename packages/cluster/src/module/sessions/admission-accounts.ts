@@ -6,7 +6,9 @@ import { CallerAccount, SessionAccount } from './turns.ts';
 const INVALID_BYTE_WEIGHT = 16;
 const FORGIVEN_BYTES_PER_REVIEW = 16 * 1024;
 const MAX_DEBT_BYTES = 64 * 1024 * 1024;
-/** After a rejection, this debt keeps a caller under validation for some seconds. */
+/**
+ * The least debt that a caller has after a rejection. It keeps the caller's messages under validation for some seconds.
+ */
 const REJECTION_DEBT_BYTES = 64 * 1024;
 
 /**
@@ -16,7 +18,7 @@ const REJECTION_DEBT_BYTES = 64 * 1024;
 export class Caller extends CallerAccount {
   readonly identity: string;
   debtBytes = 0;
-  /** Whether one of its invalid requests has reached the log since the last review. */
+  /** Whether an invalid request of this caller has reached the log since the last review. */
   #hasNewDebt = false;
 
   constructor(identity: string) {
@@ -24,18 +26,18 @@ export class Caller extends CallerAccount {
     this.identity = identity;
   }
 
-  /** A service has found this many bytes of invalid requests in the log. */
+  /** Adds debt, when a service has found `length` bytes of invalid requests of this caller in the log. */
   onInvalidRequests(length: number): void {
     this.#hasNewDebt ||= length > 0;
     this.debtBytes = Math.min(this.debtBytes + INVALID_BYTE_WEIGHT * Math.max(length, 0), MAX_DEBT_BYTES);
   }
 
-  /** Validation has kept one of its messages out of the log. */
+  /** Call it when validation has kept a message of this caller out of the log. */
   onRejected(): void {
     this.debtBytes = Math.max(this.debtBytes, REJECTION_DEBT_BYTES);
   }
 
-  /** One of its messages has entered the log. */
+  /** Reduces the debt, when a message of this caller has entered the log. */
   onAppended(length: number): void {
     this.debtBytes = Math.max(this.debtBytes - length, 0);
   }
@@ -47,13 +49,19 @@ export class Caller extends CallerAccount {
   }
 }
 
-/** The fields describe the session's next message. The ingress delivers it again until admission has taken it. */
+/**
+ * The admission account of a session. Its fields describe the session's next message, which the ingress delivers
+ * repeatedly until admission has taken it.
+ */
 export class Session extends SessionAccount {
   declare readonly caller: Caller;
   validation: 'none' | 'pending' | 'accepted' | 'rejected' = 'none';
   /** The query that asks the service about the message, while the validation is pending. */
   validationQueryId = 0;
-  /** If the message is a batch that is being split: the number of calls that remain, and the offset of the first. */
+  /**
+   * If the message is a batch that is being split: the number of calls that remain, and the offset of the first
+   * remaining call.
+   */
   restCount = 0;
   restOffset = 0;
   /** Whether the disks were full when admission began to handle the message. */

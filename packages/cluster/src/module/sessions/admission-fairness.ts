@@ -15,7 +15,7 @@ const REVIEW_INTERVAL_NS = 1e9;
 const MAX_NAMED_CALLERS = 4;
 
 export class Fairness {
-  /** Each term has its own. */
+  /** The state of the fairness rules. It is replaced in each leadership term. */
   turns: Turns;
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
@@ -105,7 +105,9 @@ export class Fairness {
     }
   }
 
-  /** If a session still waits after a pass over the ingress, the services are asked how far they have come. */
+  /**
+   * Ends a pass over the ingress. If a session is still held back, it asks the services for a report of their progress.
+   */
   endPass(fragmentCount: number): void {
     if (this.turns.held.size === 0) {
       return;
@@ -159,7 +161,10 @@ export class Fairness {
     }
   }
 
-  /** The label names the heaviest callers. It has no figures, because each new label would be a new metric series. */
+  /**
+   * Updates the counters of admission. The label of `heldBackCallers` names the callers with the most work. It contains
+   * no numbers, because each new label would be a new metric series.
+   */
   #updateCounters(): void {
     const { heldBackCallers, workAhead } = this.#dependencies.counters;
     const heaviest = [...this.#heldCallers].sort((a, b) => b.aheadNs - a.aheadNs).slice(0, MAX_NAMED_CALLERS);

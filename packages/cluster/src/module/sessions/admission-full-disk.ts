@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Admits messages while the disks are full. The service then validates each message, and decides which calls may still
- * enter the log. A batch that it accepts is validated again call by call. Otherwise one acceptable call could take all
- * the others into the log.
+ * enter the log. An accepted batch is validated again call by call. Otherwise one acceptable call could bring the whole
+ * batch into the log.
  */
 
 import { batchCallCount, batchHeaderLength, callEnd } from '@aeron/core/internal';
@@ -26,8 +26,12 @@ export class FullDiskAdmission {
   }
 
   /**
-   * @param isDiskFull the present state. A message that was begun at a full disk ends here even if there is room again.
-   * @returns true when each call of the message is appended or rejected. Until then it must be delivered again.
+   * Validates a message, and appends its accepted calls.
+   *
+   * @param isDiskFull whether the disks are full now. A message whose admission began at a full disk is finished by
+   * this class, even if there is room again.
+   * @returns true when each call of the message is appended or rejected. Until then the message must be delivered
+   * again.
    */
   offer(session: Session, arrival: Arrival, isDiskFull: boolean): boolean {
     const { bytes } = arrival.buffer;

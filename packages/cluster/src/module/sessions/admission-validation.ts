@@ -33,7 +33,9 @@ export class Validation {
     return session.caller.debtBytes > 0 && session.restCount === 0 && session.validation === 'none' && this.isPossible;
   }
 
-  /** Sends the message to the service as a query. If it is not the session's turn, its state stays 'none'. */
+  /**
+   * Sends the message to the service as a query. If it is not the session's turn, `session.validation` stays 'none'.
+   */
   begin(session: Session, arrival: Arrival, isDiskFull: boolean): void {
     const { turns } = this.#fairness;
     const load = { callCount: 1, pricedNs: 0, length: arrival.length };

@@ -64,7 +64,11 @@ export class Admission implements CostListener, DiversionListener {
     this.#fairness.endPass(fragmentCount);
   }
 
-  /** Call it only on a leader that appends. @returns false if the message must be delivered again. */
+  /**
+   * Offers a client's message for the log. Call it only on a leader that is appending.
+   *
+   * @returns false if the message must be delivered again.
+   */
   offerMessage(arrival: Arrival): boolean {
     const session = this.#fairness.sessionOf(arrival);
     if (session === undefined) {
@@ -115,7 +119,10 @@ export class Admission implements CostListener, DiversionListener {
     }
   }
 
-  /** No service will answer this query. So it counts as done, and a message that it was to validate as accepted. */
+  /**
+   * Handles a query that no service will answer. The query counts as done. If it was to validate a message, that
+   * message counts as accepted.
+   */
   onDiverted(clusterSessionId: number, queryId: number): void {
     this.onValidated(clusterSessionId, queryId, true);
     this.#fairness.turns.onDone(-1, queryId);

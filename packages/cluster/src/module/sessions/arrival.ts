@@ -10,11 +10,11 @@ export interface Payload {
   readonly length: number;
 }
 
-/** Its bytes are valid only during the call that gets it. */
+/** A message that has arrived from a client. Its bytes are valid only during the call that receives it. */
 export interface Arrival extends Payload {
   readonly clusterSessionId: number;
   readonly image: Image;
-  /** The identity of the caller, if the image is that of a gateway. */
+  /** The identity of the original caller, if a gateway has relayed the message. */
   readonly relayedFor?: string;
 }
 

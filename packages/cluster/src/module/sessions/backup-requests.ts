@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is
- * authenticated by itself.
+ * authenticated separately.
  *
  * @source aeron-cluster/SessionManager
  */
@@ -20,7 +20,8 @@ import { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
 /**
- * Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again.
+ * The most requests that may be pending, because each holds a publication even before it is authenticated. Further
+ * requests are dropped, and their senders try again.
  */
 const MAX_PENDING = 16;
 
@@ -45,8 +46,8 @@ export class BackupRequests {
   readonly #standby: StandbyNotifications;
   #pending: PendingRequest[] = [];
   /**
-   * These ids are negative, unlike those of clients. Each is unique, so that an authenticator can't confuse two
-   * senders.
+   * The session id for the next request. These ids are negative, unlike the ids of clients. Each is unique, so that an
+   * authenticator can't confuse two senders.
    */
   #nextSessionId = -2;
 
@@ -113,7 +114,7 @@ export class BackupRequests {
     }
     const { config } = this.#dependencies;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
-    // A replica must not have this member write to the channels of others.
+    // A replica is restricted like a client, so that it can't make this member write to the channels of other peers.
     const requester = identity.startsWith('replica:') ? { identity, isBackup: true } : 'member';
     const client = new ConnectingClient(
       this.#dependencies,
@@ -155,7 +156,7 @@ export class BackupRequests {
       client.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
       return false;
     }
-    // During an election the last term of this member may still be replaced.
+    // The answer waits for the end of an election, because the last term of this member may still be replaced.
     return view.electionState === 'CLOSED' && serve(client);
   }
 
@@ -164,9 +165,10 @@ export class BackupRequests {
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
-      // Until the next term has begun, a change of the members may be undone.
+      // After a change of the members, the answer waits for the next term. Until then the change may be undone.
       membership.configuration.changeTermId < term.leadershipTermId &&
-      // The response has no roles. A Java backup skips this message.
+      // The configuration is sent too, because `BackupResponse` lacks the roles of the members. A Java backup skips
+      // this message.
       stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,
@@ -190,7 +192,7 @@ export class BackupRequests {
     );
   }
 
-  /** An error concerns only this request, which is refused. */
+  /** Runs an action for one request. If it throws, the error is reported and only this request is refused. */
   #guard<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
     try {
       return action();

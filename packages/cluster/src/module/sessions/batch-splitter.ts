@@ -21,7 +21,7 @@ import type { Fairness } from './admission-fairness.ts';
 import { type Arrival, appendToLog, type Payload } from './arrival.ts';
 import type { Load } from './turns.ts';
 
-/** The price of a call that the service has never run. */
+/** The price (the expected run time) of a kind of call that the service has never run. */
 const UNKNOWN_PRICE_NS = 50 * NS_PER_MS;
 /** A batch is split so that the service needs about this long for one entry, at most. */
 const MAX_PART_NS = 25 * NS_PER_MS;
@@ -90,7 +90,10 @@ export class BatchSplitter {
     return true;
   }
 
-  /** A malformed call stays in one part with all the bytes after it. The service then refuses that part. */
+  /**
+   * Chooses the calls of a batch that go into the next entry. A malformed call stays in one part with all the bytes
+   * after it, and the service then refuses that part.
+   */
   #nextPart(session: Session, bytes: Uint8Array, start: number, end: number, count: number): Part {
     const maxCount = Math.min(count, this.#fairness.turns.windowOf(session), MAX_PART_NS / Math.max(session.callNs, 1));
     let callCount = 0;
@@ -108,7 +111,7 @@ export class BatchSplitter {
   }
 }
 
-/** Builds a smaller batch from consecutive calls of another one. */
+/** Builds a smaller batch from consecutive calls of a larger batch. */
 export class BatchWriter {
   #buffer = AtomicBuffer.allocate(1024);
 

@@ -80,7 +80,8 @@ export class ClientSide {
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
     }
-    // The media driver works in order. So ingress listens before a client learns of this leader, and sends its SETUP.
+    // This comes after the ingress was opened. The media driver runs commands in order, so the ingress listens before a
+    // client learns of this leader and sends its SETUP.
     if (isLeader) {
       this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
     }
@@ -108,7 +109,7 @@ export class ClientSide {
     return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
   }
 
-  /** The term has ended. A standby keeps its ingress for its readers. */
+  /** Drops the clients, because the term has ended. A standby keeps its ingress open for its readers. */
   leaveTerm(): void {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();
@@ -116,8 +117,8 @@ export class ClientSide {
     this.#relayed.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // Close ingress last: that reports its images as lost, which would end their sessions when this member leads
-      // again.
+      // The ingress is closed last, because closing reports its images as lost. If the clients were still known, their
+      // sessions would be closed when this member leads again.
       this.ingress.close();
     }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clients that are connecting. The leader opens sessions, and followers redirect to it.
+ * Handles the clients that are connecting. The leader opens sessions for them, and a follower redirects them to the
+ * leader.
  *
  * @source aeron-cluster/SessionManager
  */
@@ -34,9 +35,12 @@ import {
 import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
-/** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
+/**
+ * How many clients beyond the session limit may wait for an answer. Further requests are dropped, because each waiting
+ * client costs a publication.
+ */
 const REFUSED_CLIENTS_MAX = 64;
-/** The same for one identity, so that the others are still answered. */
+/** The same allowance for the clients of one identity, so that other identities still get answers. */
 const REFUSED_CLIENTS_OF_PEER_MAX = 16;
 const TERM_LENGTH = /\bterm-length=[^|]*/g;
 const MAX_DETAIL_LENGTH = 1000;
@@ -47,7 +51,7 @@ const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
   readonly #dependencies: HostDependencies;
-  /** Takes a client whose session is open. */
+  /** Called with each client whose session has been opened. */
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: PeerQuotas;
   readonly #requests: PeerQuotas;
@@ -75,7 +79,7 @@ export class ConnectingClients {
     nowMs: number,
   ): void {
     const { config, state, view } = this.#dependencies;
-    // A client keeps its request while it connects.
+    // The lengths are limited, because the member keeps the request in memory while the client connects.
     if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
       const details = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
       const text = `a connect request is ignored, because one of its texts is too long: ${details}`;
@@ -85,7 +89,8 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const known = this.#clients.find((client) => client.isRepeatedBy(request));
     if (known !== undefined) {
-      // The client still waits. One that has missed its challenge gets another only after the deadline.
+      // A repeated request shows that the client still waits, so its deadline is extended. The deadline of a challenged
+      // client stays: if it has missed the challenge, it gets another one only after that deadline.
       known.deadlineMs = known.isChallenged ? known.deadlineMs : deadlineMs;
       return;
     }
@@ -130,7 +135,7 @@ export class ConnectingClients {
     return length - this.#clients.length;
   }
 
-  /** The member does not lead any more, or ends. */
+  /** Drops all connecting clients, because the member no longer leads or is ending. */
   clear(): void {
     for (const { stream } of this.#clients.splice(0)) {
       stream.close();
@@ -184,7 +189,7 @@ export class ConnectingClients {
     );
   }
 
-  /** Whether another identity has a session. If not, nobody is harmed by the time that this one takes. */
+  /** Whether another identity has a session. If none has, the time spent on this identity's requests harms nobody. */
   #hasOthers(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
@@ -195,8 +200,8 @@ export class ConnectingClients {
   }
 
   /**
-   * If the media driver has refused the term length of the replies, the client can still be told so with the shortest
-   * one.
+   * Tries to tell a client that the media driver has refused its response channel. If the term length was the cause, a
+   * stream with the shortest term length can still carry the refusal.
    *
    * @returns whether the client has got such a stream.
    */
@@ -270,7 +275,7 @@ export class ConnectingClients {
   }
 
   /**
-   * Closes the client's previous session, but never that of another client.
+   * Closes the client's previous session, but never the session of another client.
    *
    * @returns whether there is room for the client.
    */
@@ -280,7 +285,7 @@ export class ConnectingClients {
     if (old === undefined) {
       return true;
     }
-    // A snapshot has no principal. Then the secret alone proves whose the session is.
+    // A session that was loaded from a snapshot has no principal. Then the session's secret alone proves ownership.
     const isOwn = old.encodedPrincipal === undefined || Buffer.compare(old.encodedPrincipal, principal) === 0;
     return isOwn ? sessions.close(old.clusterSessionId, 'TIMEOUT') : sessions.hasRoom(0);
   }
@@ -323,7 +328,7 @@ function weightOf(responseChannel: string): number {
   try {
     return streamWeight(uriParameter(ChannelUri.parse(responseChannel), 'termLength') ?? 0);
   } catch {
-    return 1; // its stream reports the invalid channel
+    return 1; // the `ResponseStream` will report the invalid channel
   }
 }
 
@@ -342,8 +347,8 @@ export interface ConnectRequest {
   readonly imageId: number;
   readonly identity: Identity;
   /**
-   * Session id of that image. It does not identify the sender: a publication may choose it, and UDP and IPC may have
-   * the same.
+   * The session id of that image. It does not identify the sender: a publication may choose its own id, and a UDP and
+   * an IPC publication may have the same id.
    */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;
@@ -356,10 +361,10 @@ export class ConnectingClient implements SessionProxy {
   readonly request: ConnectRequest;
   readonly authentication: Authentication;
   stream: ResponseStream;
-  /** Whether the stream replaces one that the media driver has refused. */
+  /** Whether `stream` replaces a stream that the media driver has refused. It is replaced only once. */
   hasLastStream = false;
   deadlineMs: number;
-  /** Changes with each challenge. */
+  /** The correlation id for the next answer to the client. It changes with each response to a challenge. */
   correlationId: number | bigint;
   refusal: Refusal | undefined;
   /** The client's principal, once it is authenticated. */
@@ -385,7 +390,7 @@ export class ConnectingClient implements SessionProxy {
     return this.request.clusterSessionId;
   }
 
-  /** Whether the client asks again because it has no answer yet. */
+  /** Whether `other` repeats this client's request, which a client does while it has no answer. */
   isRepeatedBy(other: Omit<ConnectRequest, 'clusterSessionId'>): boolean {
     const { imageId, responseChannel, responseStreamId } = this.request;
     return (
@@ -396,7 +401,7 @@ export class ConnectingClient implements SessionProxy {
     );
   }
 
-  /** Only the publication that has sent the request may answer. */
+  /** Handles the response to a challenge. It counts only if it comes from the publication that sent the request. */
   onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array, imageId: number): void {
     if (imageId === this.request.imageId && this.authentication.onChallengeResponse(encodedCredentials)) {
       this.correlationId = correlationId;

@@ -36,7 +36,8 @@ export function extensionControl(
       if (session === undefined || session.encodedPrincipal !== undefined) {
         return session?.encodedPrincipal;
       }
-      // A snapshot has the owner, but not what an authenticator has made of it.
+      // A session from a snapshot has its owner, but not the principal that an authenticator gave it. So the principal
+      // can be derived only if there is no authenticator.
       const owner = dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR ? sessionOwner(session) : undefined;
       return owner === undefined ? new Uint8Array(0) : defaultPrincipal(owner);
     },
@@ -44,7 +45,10 @@ export function extensionControl(
   };
 }
 
-/** Members and clients would take any other message for one of the cluster. */
+/**
+ * Checks that a message begins with an SBE header of the extension's own schema. Members and clients would mistake any
+ * other message for a message of the cluster's protocol.
+ */
 function checkSchema(message: Uint8Array): void {
   const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);
   if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {

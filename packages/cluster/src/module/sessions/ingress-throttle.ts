@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a voter on the live log while the cluster runs at its limit. A majority commits without the slowest member.
- * Once that one has left the leader's terms, it can't catch up with a leader that is as fast as itself. See ADR 266.
+ * Slows down the ingress of a cluster that runs at its limit, so that a slow voter can stay on the live log. A majority
+ * commits without the slowest voter. Once that voter has fallen out of the leader's log buffer, it can't catch up,
+ * because the leader appends as fast as the voter can record. See ADR 266.
  */
 
-/** With shorter terms, a leader could never wait long enough to matter. */
+/**
+ * The smallest lag for which the leader waits. With a shorter term length, the leader could never wait long enough to
+ * make a difference.
+ */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
-/** Nobody waits for a voter that has recorded nothing for this long. */
+/** The leader does not wait for a voter that has recorded nothing for this long. */
 const SILENCE_NS = 250_000_000;
-/** The leader waits for at most this time at once, and on average for at most this fraction of the time. */
+/** One wait of the leader lasts at most `MAX_WAIT_NS`. On average, it waits at most `WAIT_FRACTION` of the time. */
 const MAX_WAIT_NS = 1_000_000_000;
 const WAIT_FRACTION = 0.25;
 
@@ -18,14 +22,17 @@ export class IngressThrottle {
   #position = -1;
   #movedNs = 0;
   #isWaiting = false;
-  /** A voter that has used up the credit is slow for good. It costs nothing more until it has caught up. */
+  /**
+   * Whether a voter has used up the waiting time, and so counts as permanently slow. The leader does not wait for it
+   * again until it has caught up.
+   */
   #hasGivenUp = false;
 
   /**
    * Whether the leader leaves the messages of clients unread in this duty cycle.
    *
-   * @param slowestPosition what the slowest voter on the live log has recorded.
-   * @param termLength of the log. A follower can lag by about one and a half of that.
+   * @param slowestPosition the position that the slowest voter on the live log has recorded.
+   * @param termLength the term length of the log. A follower can lag by about one and a half term lengths.
    */
   mustWait(nowNs: number, commitPosition: number, slowestPosition: number, termLength: number): boolean {
     const passedNs = nowNs - this.#lastNs;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Receives the messages of clients. The leader appends them to the log, and followers redirect to it.
+ * Receives the messages of clients. The leader appends them to the log, and a follower redirects clients to the leader.
  *
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
@@ -37,13 +37,19 @@ import type { Queries } from './queries.ts';
 import type { Readers } from './readers.ts';
 import type { RelayedClients } from './relayed-clients.ts';
 
-/** A peer may exceed its own limit by one message of this length. The limit for all peers leaves room for that. */
+/**
+ * A peer may exceed its limit on reassembly memory by one message of this length. The limit for all peers together
+ * leaves room for that.
+ */
 const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const NO_PRINCIPAL = new Uint8Array(0);
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
-/** The request type by which the authorisation service knows a change of the members. Java Aeron has only 0. */
+/**
+ * The request type under which the authorisation service is asked about a change of the members. Java Aeron defines
+ * only the request type 0.
+ */
 const CHANGE_MEMBERS = 1000;
 
 interface IngressStream {
@@ -142,7 +148,8 @@ export class Ingress {
         stream.reader.wakes(this.#job, stream.subscription);
       }
     } catch (error) {
-      // The port may be in use for a moment. Without ingress a leader would serve nobody.
+      // The subscription is retried: the port may be in use only for a moment, and a leader without ingress serves
+      // nobody.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
@@ -150,7 +157,10 @@ export class Ingress {
   }
 }
 
-/** A follower can't redirect clients of a multicast group: the leader hears them too. */
+/**
+ * Returns the channels on which the member listens for clients. A follower does not listen on a multicast group: the
+ * leader hears those clients too, so they must not be redirected.
+ */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
   const isGroup = MULTICAST_ENDPOINT.test(uri.get('endpoint', ''));
@@ -184,7 +194,9 @@ interface RequestTargets {
 
 /** Handles each message from a client. */
 export class ClientRequests {
-  /** While it is true, only a standby reads its ingress. It knows no leader to which it could redirect a client. */
+  /**
+   * While this is true, only a standby reads its ingress, and it knows no leader to which it could redirect a client.
+   */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
@@ -199,10 +211,12 @@ export class ClientRequests {
   #isPostponed = false;
   /** Whether a message has had to wait in this pass. */
   #isHeldUp = false;
-  /** Whether an image that was held back may not have been read to its end since. */
+  /** Whether an image that was held back may still have unread messages. */
   #hasBacklog = false;
 
-  /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
+  /**
+   * @param trySnapshot asks for a snapshot as an operator would. It returns false if another request is still pending.
+   */
   constructor(
     dependencies: ClientDependencies,
     { admission, changes, connecting, open, queries, readers, relayed }: RequestTargets,
@@ -253,7 +267,7 @@ export class ClientRequests {
       ChallengeResponse: (message, header) => {
         const asked = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
         asked.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
-        // An open session shows its secret to a new leader in this message.
+        // The client of an open session also uses this message to show the session's secret to a new leader.
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
       RelayRequest: (message, header) => {
@@ -269,7 +283,11 @@ export class ClientRequests {
     });
   }
 
-  /** Call it before the images are read. @returns the number of waiting messages from gateways that it has taken. */
+  /**
+   * Call it before the images are read. It offers the waiting messages from gateways to admission.
+   *
+   * @returns how many of these messages admission has taken.
+   */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
     return this.#relayed.busyLanes.size > 0 ? this.#relayed.pollLanes() : 0;
@@ -356,7 +374,10 @@ export class ClientRequests {
     return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
 
-  /** The session ends, because its next messages would follow a gap. */
+  /**
+   * Refuses a message that is too long for the log. It closes the session, because the session's later messages would
+   * otherwise follow a gap.
+   */
   #refuseTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
@@ -381,7 +402,10 @@ export class ClientRequests {
     return isOpen && leadershipTermId === view.leadershipTermId && this.#isFromOwner(clusterSessionId, header);
   }
 
-  /** Session ids are easy to guess. So a session belongs to one publication in each term. */
+  /**
+   * Whether a message comes from the publication that owns the session. Session ids are easy to guess, so in each term
+   * a session belongs to one publication.
+   */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
     const image = header.context as Image;
     if (this.#open.get(clusterSessionId)?.imageId === image.correlationId || this.#tryBind(clusterSessionId, image)) {
@@ -421,7 +445,9 @@ export class ClientRequests {
     });
   }
 
-  /** An OK without a payload tells the client to ask again. */
+  /**
+   * Answers a client's request to list or change the members. An OK without a payload tells the client to ask again.
+   */
   #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
     const { leadershipTermId, clusterSessionId, correlationId } = message;
     const client = this.#open.get(clusterSessionId);
@@ -446,8 +472,8 @@ export class ClientRequests {
   }
 
   /**
-   * Returns why the sender may not change the members, if so. In a cluster with keys, a client needs an explicit rule
-   * of the authorisation service: ALLOW_ALL is not enough.
+   * Returns why the sender may not change the members; undefined if it may. In a cluster with security keys, a client
+   * needs an explicit rule of the authorisation service: ALLOW_ALL is not enough.
    */
   #changeDenial(principal: Uint8Array | undefined, header: Header): string | undefined {
     const { identity } = header.context as Image;
@@ -460,12 +486,16 @@ export class ClientRequests {
     return role === 'member' ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', principal, header);
   }
 
-  /** @param known the principal of the session, if this leader has it. @returns why the request is not authorised. */
+  /**
+   * @param known the principal of the session, if this leader has it.
+   * @returns why the request is not authorised; undefined if it is.
+   */
   #denial(requestType: number, name: string, known: Uint8Array | undefined, header: Header): string | undefined {
     const { authenticator, authorisationService } = this.#dependencies;
     const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
     const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
-    // An empty principal would slip past a rule that forbids something to one principal.
+    // An unknown principal is refused. If it were passed as an empty one, it would evade a rule that forbids something
+    // to a specific principal.
     if (principal === undefined && authorisationService !== ALLOW_ALL) {
       return 'The leader knows this session only from a snapshot, which has no principal: connect again';
     }

@@ -34,10 +34,13 @@ const KEY_LENGTH = 12;
 const SESSION_ID_OFFSET = 4;
 const MAX_LABEL_LENGTH = 380;
 
-/** A stream notices a dead sender after about this time. A shorter session timeout spares no blocked client. */
+/**
+ * A stream notices a dead sender after about this time. With a shorter session timeout, the leader can't tell a blocked
+ * client from a dead one, so blocked clients get no extra time.
+ */
 const STREAM_TIMEOUT_NS = 10e9;
 
-/** Bounds the memory for clients that ask and never read. */
+/** Limits the memory for the responses to clients that send requests but never read. */
 const MAX_UNSENT_RESPONSES = 1024;
 
 /** The next session event for a client. Sending is retried until it succeeds. */
@@ -66,7 +69,7 @@ interface Backlog {
   isHeld: boolean;
 }
 
-/** Looks after the sessions that have no streams of their own. */
+/** Looks after the relayed sessions, which have no streams of their own. */
 export interface SessionWatcher {
   isKeptAlive(clusterSessionId: number): boolean;
   onClosed(session: SessionRecord): void;
@@ -88,7 +91,10 @@ export class OpenClients {
   readonly #unsentResponses: AdminResponseFields[] = [];
   /** The ingress images whose next message has had to wait since the last poll. */
   readonly #heldImages = new Set<Image>();
-  /** Those of them whose sender was seen alive. The count of transports is also 0 for a new image, and for IPC. */
+  /**
+   * The held images whose sender was seen alive. Only for these does a transport count of 0 mean a dead sender, because
+   * the count is also 0 for a new image and for IPC.
+   */
   readonly #liveImages = new WeakSet<Image>();
   /** The images that have not been read to their end since they were first held back. */
   readonly #backlogs = new Map<Image, Backlog>();
@@ -113,12 +119,12 @@ export class OpenClients {
     this.#add(sessionId, { stream, principal, counter, imageId, pendingEvent: 'OPENED' });
   }
 
-  /** The member leads or follows. */
+  /** Call it after each election, whether the member leads or follows. */
   onElectionCompleted(): void {
     this.#firstTermId ??= this.#dependencies.view.leadershipTermId;
   }
 
-  /** This member leads from now on: it connects to the clients of its predecessor. */
+  /** Connects to the clients of the previous leader. Call it when this member begins to lead. */
   beginToLead(nowMs: number, isStartup: boolean): void {
     const { state } = this.#dependencies;
     state.sessions.refresh(nowMs, isStartup);
@@ -142,7 +148,7 @@ export class OpenClients {
     }
   }
 
-  /** An ingress image has ended. Further messages of its clients would follow a gap. */
+  /** Closes the sessions of an ingress image that has ended, because their further messages would follow a gap. */
   onIngressLost(imageId: number): void {
     for (const [clusterSessionId, client] of this.#clients) {
       if (client.imageId === imageId) {
@@ -151,7 +157,9 @@ export class OpenClients {
     }
   }
 
-  /** The next message of the image has to wait, and the keep-alives of all its sessions wait behind it. */
+  /**
+   * Notes that the next message of an image has to wait. The keep-alives of all its sessions wait behind that message.
+   */
   onHeldBack(image: Image): void {
     this.#heldImages.add(image);
     const backlog = this.#backlogs.get(image);
@@ -162,7 +170,11 @@ export class OpenClients {
     }
   }
 
-  /** Each ingress image was read to its end, unless it was held back. @returns whether one still has a backlog. */
+  /**
+   * Call it when each ingress image has been read to its end or held back.
+   *
+   * @returns whether any image still has a backlog.
+   */
   onIngressRead(): boolean {
     for (const [image, backlog] of this.#backlogs) {
       if (!backlog.isHeld) {
@@ -178,7 +190,7 @@ export class OpenClients {
     const session = this.#dependencies.state.sessions.former(clusterSessionId);
     const hasNotice = (): boolean =>
       this.#closeNotices.some((notice) => notice.session.clusterSessionId === clusterSessionId);
-    // The notice counts towards the limits of the session's owner, so nobody else may cause it.
+    // The notice counts towards the limits of the session's owner, so only the owner may trigger it.
     if (session !== undefined && mayBeOwner(session, sender) && !hasNotice()) {
       const stream = new ResponseStream(this.#dependencies, session.responseChannel, session.responseStreamId);
       this.#closeNotices.push({
@@ -203,10 +215,11 @@ export class OpenClients {
   }
 
   /**
-   * Sends pending events, and closes sessions. Only while the leader may append to the log.
+   * Sends pending events, and closes sessions. Call it only while the leader may append to the log.
    *
-   * @param ingress with it, a client whose event loop is blocked keeps its session for longer.
-   * @param watcher is needed if gateways relay sessions.
+   * @param ingress the ingress images. If they are given, a client whose event loop is blocked keeps its session for
+   * longer.
+   * @param watcher looks after relayed sessions. It is needed only if gateways relay sessions.
    * @returns the work count.
    */
   poll(nowNs: number, ingress?: IngressImages, watcher?: SessionWatcher): number {
@@ -228,8 +241,8 @@ export class OpenClients {
   }
 
   /**
-   * Sends the pending session events. A client ignores all messages before that event, so call this before the services
-   * see a new commit position.
+   * Sends the pending session events. A client ignores all messages that arrive before its event, so call this before
+   * the services see a new commit position.
    */
   sendPendingEvents(): void {
     if (this.#pendingEvents.size === 0) {
@@ -282,8 +295,8 @@ export class OpenClients {
 
   /**
    * Keeps the sessions of held-back images from timing out, because their keep-alives wait behind the held message.
-   * That includes sessions that may share such an image, and whose first message this leader has not read yet. But if
-   * the sender has died, its sessions are closed, because nobody waits for the answers.
+   * That includes sessions from which this leader has read nothing yet, if they may be using such an image. But if the
+   * sender of an image has died, its sessions are closed, because nobody waits for the answers.
    */
   #excuseHeldBack(nowMs: number): void {
     if (this.#heldImages.size === 0) {
@@ -324,8 +337,8 @@ export class OpenClients {
   }
 
   /**
-   * Gets publications and counters from the media driver. A session does not time out until its publication exists,
-   * because its client can't learn of this leader before.
+   * Gets the publications and counters of the sessions from the media driver. A session does not time out until its
+   * publication exists, because until then its client can't learn of this leader.
    */
   #link(nowNs: number): void {
     let addingCount = 0;
@@ -367,7 +380,7 @@ export class OpenClients {
     }
     if (pendingEvent === 'OPENED') {
       if (session.openedLogPosition > view.commitPosition) {
-        return false; // the next leader may not know the session
+        return false; // the opening is not committed yet, so the next leader may not know the session
       }
       const { correlationId } = session;
       const { maxMessageLength } = this.#dependencies.publisher.publication ?? {};
@@ -412,7 +425,8 @@ export class OpenClients {
     this.#clients.delete(clusterSessionId);
     this.#unlinked.delete(clusterSessionId);
     client?.counter.close();
-    // A restored copy must not end the session that a client still has with the original cluster.
+    // A cluster that was restored from a copy sends no close notice for a copied session. The client may still have
+    // that session with the original cluster.
     const { copiedPosition = Number.NEGATIVE_INFINITY } = this.#dependencies.memberFiles.record.origin ?? {};
     const isOfOriginal = client?.imageId === undefined && session.openedLogPosition <= copiedPosition;
     if (client !== undefined && closeReason !== 'CLIENT_ACTION' && !isOfOriginal) {

@@ -16,7 +16,7 @@ const NO_PAYLOAD = new Uint8Array(0);
 interface ClientQuery {
   readonly clusterSessionId: number;
   readonly queryId: number;
-  /** Whether the service only says if the payload may enter the log. */
+  /** True if the query only asks the service whether the payload may enter the log. */
   readonly isValidation: boolean;
   readonly isDiskFull: boolean;
 }
@@ -38,12 +38,15 @@ interface QueryLinks {
 }
 
 export interface DiversionListener {
-  /** A query will not reach the services as a query. It was dropped, or appended to the log like a message. */
+  /**
+   * Called when a query will not reach the services as a query, because it was dropped or appended to the log like a
+   * message.
+   */
   onDiverted(clusterSessionId: number, queryId: number): void;
 }
 
 export class Queries {
-  /** The last query that was given to the services. */
+  /** The id of the last query that was given to the services. */
   releasedId = 0;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
@@ -71,7 +74,11 @@ export class Queries {
     return !hasJavaPeer() && serviceLink.acceptsQueries && QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength;
   }
 
-  /** Only on a leader that appends. @returns the id of the query; undefined if the queue is full. */
+  /**
+   * Queues a query at the read barrier. Call it only on a leader that is appending.
+   *
+   * @returns the id of the query; undefined if the queue is full.
+   */
   add(
     { clusterSessionId, buffer, offset, length }: QueryBytes,
     isValidation: boolean,
@@ -93,7 +100,10 @@ export class Queries {
     return queryId;
   }
 
-  /** A standby asks again soon, so a request that does not fit now is dropped. */
+  /**
+   * Handles another member's message about reads. A standby's request for the read position is dropped if the queue is
+   * full, because the standby asks again soon.
+   */
   onMessage(message: ReadMessage | ReadPositionRequest): void {
     const { publisher, view } = this.#dependencies;
     if (message.type !== 'ReadPositionRequest') {
@@ -108,7 +118,7 @@ export class Queries {
     return this.rules.isIdle ? 0 : this.#pollWaiting(nowNs, listener);
   }
 
-  /** It is apart from `poll`, so that an idle member allocates no closure. */
+  /** This is a separate method so that `poll` allocates no closure while the member is idle. */
   #pollWaiting(nowNs: number, listener: DiversionListener): number {
     return this.rules.poll(nowNs / NS_PER_MS, this.#release, (query) => this.#divert(query, listener));
   }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The clients that read at a standby. See ADR 208.
+ * Serves the readers: the clients that send queries to a standby. See ADR 208.
  *
- * A standby treats them as a leader treats its clients, with the same code. But it has a table of its own for their
- * sessions, and the stream to its services takes the place of the log. So they outlast elections, and cost the cluster
- * nothing.
+ * A standby treats its readers as a leader treats its clients, with the same code. But it keeps their sessions in a
+ * table of its own, and the stream to its services takes the place of the log. So these sessions outlast elections, and
+ * cost the rest of the cluster nothing.
  */
 import type { Image } from '@aeron/client';
 import { AeronError, elapsedNs, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -40,12 +40,18 @@ export class Readers {
   readonly #links: ReaderLinks;
   readonly #sessions: SessionTable;
   readonly #rejected = new WeakSet<Image>();
-  /** The times at which the open rounds were sent. */
+  /** When each recent request for a read position was sent, by its round number. */
   readonly #sentAtMs = new Map<number, number>();
-  /** The last round. It starts at a random number, so that a late answer to an earlier process matches no round. */
+  /**
+   * The number of the last request for a read position. It starts at a random value, so that a late answer meant for an
+   * earlier process matches no request.
+   */
   #round = 0;
   #askAtNs = Number.NEGATIVE_INFINITY;
-  /** The first position that a leader has named. It is beyond all that readers have seen before a restart. */
+  /**
+   * The first read position that a leader has reported. It covers all that readers can have seen before this member
+   * restarted, so sessions open only once it is committed here.
+   */
   #firstPosition = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ClientDependencies, links: ReaderLinks) {
@@ -58,7 +64,10 @@ export class Readers {
     this.connecting = new ConnectingClients(host, (client) => this.open.add(client));
   }
 
-  /** Call it after each election. A change of the role ends a term. */
+  /**
+   * Begins to serve readers if this member may. Call it after each election. That is often enough, because every change
+   * of the member's role ends a term.
+   */
   onElectionCompleted(): void {
     if (!this.isServing && this.#mayServe) {
       const { host } = this.#dependencies.platform;
@@ -86,8 +95,8 @@ export class Readers {
   }
 
   /**
-   * Tells the services which log position was current at which time. If their stream is full, the message is dropped.
-   * That is safe: until the next one, they only overestimate the age of their state.
+   * Tells the services which log position was current at which time. If the stream to the services is full, the message
+   * is dropped. That is safe: until the next such message, the services only overestimate the age of their state.
    */
   onReadPosition({ round, logPosition }: ReadPosition): void {
     const timeMs = this.#sentAtMs.get(round);
@@ -176,7 +185,9 @@ export class Readers {
     }
   }
 
-  /** Asks for the leader's read position. It does so even without readers, so that the first one finds fresh state. */
+  /**
+   * Asks for the leader's read position. It does so even without readers, so that the first reader finds fresh state.
+   */
   #askLeader(nowNs: number): void {
     const { config, platform, membership, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;
@@ -209,7 +220,7 @@ export class Readers {
           return mayOpen();
         },
       },
-      // At position 0, an entry counts as committed at once.
+      // The entries go straight to the services. They get position 0, so that they count as committed at once.
       publisher: {
         publication: undefined,
         appendSessionOpen: (fields) => (serviceLink.sendForReader('SessionOpenEvent', fields) ? 0 : undefined),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own
- * principal and its own turn, but it shares the two streams of its gateway. See ADR 281.
+ * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own principal
+ * and its own turn in admission, but it shares the two streams of its gateway. See ADR 281.
  *
- * A message that may not pass can't stay in such a stream, because it would hold up all other callers. So it waits
- * here, and the gateway is told to stop reading from its caller.
+ * A message that admission holds back can't stay in the gateway's stream, because it would block all other callers. So
+ * it is queued here, and the gateway is told to stop reading from its caller.
  */
 
 import type { Image } from '@aeron/client';
@@ -25,20 +25,26 @@ import type { OpenClients, SessionWatcher } from './open-clients.ts';
 /** The number of relayed sessions is limited, because every snapshot contains them all. */
 const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
-/** What a message that waits takes on the heap besides its bytes. */
+/** The heap memory that a waiting message takes in addition to its bytes. */
 const WAITING_OVERHEAD_LENGTH = 1024;
-/** A gateway is told to hold a caller back from the first of these lengths, until the second is reached. */
+/**
+ * A gateway is told to hold a caller back when the caller's waiting messages exceed `HOLD_LENGTH`, and to release it
+ * when they have fallen to `RELEASE_LENGTH`.
+ */
 const HOLD_LENGTH = 1024 ** 2;
 const RELEASE_LENGTH = 512 * 1024;
-/** A caller gets this far only if its gateway is slow to obey. Then its session is closed. */
+/**
+ * A session is closed if its caller's waiting messages exceed this length. That happens only if the gateway is slow to
+ * hold the caller back.
+ */
 const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
-/** Beyond this, messages stay in the streams of their gateways. */
+/** The limit for all waiting messages together. Beyond it, messages stay in the streams of their gateways. */
 const MAX_WAITING_LENGTH = 128 * 1024 ** 2;
 
 interface Gateway {
   readonly clusterSessionId: number;
   readonly image: Image;
-  /** The ids of its sessions by their connections, including those from earlier terms. */
+  /** The ids of the gateway's relayed sessions by connection id, including sessions from earlier terms. */
   readonly sessionIds: Map<number, number>;
   readonly callers: Map<string, CallerQueue>;
   readonly unsent: RelayEventFields[];
@@ -50,7 +56,7 @@ interface CallerQueue {
   isHeld: boolean;
 }
 
-/** The way of one session's messages from the stream of its gateway to admission. */
+/** The queue that one session's messages pass between the stream of its gateway and admission. */
 export interface Lane {
   readonly gateway: Gateway;
   readonly caller: string;
@@ -60,7 +66,10 @@ export interface Lane {
 }
 
 export class RelayedClients implements SessionWatcher {
-  /** The sessions that a gateway has asked for in this term, and those of the gateways themselves. */
+  /**
+   * The lanes by session id: one for each session that a gateway has asked for in this term, and one for each gateway's
+   * own session.
+   */
   readonly lanes = new Map<number, Lane>();
   /** The lanes in which a message waits. */
   readonly busyLanes = new Set<Lane>();
@@ -77,7 +86,12 @@ export class RelayedClients implements SessionWatcher {
     this.#admission = admission;
   }
 
-  /** @param image that of the gateway's own session. @returns false if the request must be delivered again. */
+  /**
+   * Opens or closes a relayed session at the request of a gateway.
+   *
+   * @param image the image of the gateway's own session.
+   * @returns false if the request must be delivered again.
+   */
   onRequest(request: RelayRequestFields, image: Image): boolean {
     const { sessions } = this.#dependencies.state;
     const { connectionId } = request;
@@ -107,7 +121,11 @@ export class RelayedClients implements SessionWatcher {
     return true;
   }
 
-  /** Only on a leader that appends. @returns false if the message must be delivered again. */
+  /**
+   * Offers a relayed message to admission, or queues it. Call it only on a leader that is appending.
+   *
+   * @returns false if the message must be delivered again.
+   */
   onMessage(lane: Lane, received: Arrival, isQuery: boolean): boolean {
     const arrival = { ...received, relayedFor: lane.identity };
     if (lane.waiting.length === 0 && this.#offer(arrival, isQuery)) {
@@ -146,7 +164,10 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /** A session that its gateway has not asked for in this term times out, because its close request may be lost. */
+  /**
+   * Whether this is a relayed session that its gateway has asked for in this term. Other relayed sessions time out,
+   * because the gateway's request to close them may have been lost.
+   */
   isKeptAlive(clusterSessionId: number): boolean {
     return this.lanes.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
   }
@@ -173,7 +194,9 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /** The term has ended. The clients send all that has no answer to the next leader. */
+  /**
+   * Drops all lanes, because the term has ended. The clients send their unanswered messages again to the next leader.
+   */
   clear(): void {
     this.lanes.clear();
     this.busyLanes.clear();
@@ -187,7 +210,7 @@ export class RelayedClients implements SessionWatcher {
     const gateway: Gateway = { clusterSessionId, image, sessionIds: new Map(), callers: new Map(), unsent: [] };
     const isMember = this.#isMember(clusterSessionId, image.identity);
     if (isMember === undefined) {
-      sessions.close(clusterSessionId, 'TIMEOUT'); // its next session is authenticated by this leader
+      sessions.close(clusterSessionId, 'TIMEOUT'); // the gateway reconnects, and this leader then authenticates it
       return undefined;
     }
     if (!isMember) {
@@ -203,7 +226,10 @@ export class RelayedClients implements SessionWatcher {
     return gateway;
   }
 
-  /** @returns undefined if that depends on a principal which this leader lacks, because a snapshot has none. */
+  /**
+   * Whether the session belongs to a member. Undefined if the answer depends on a principal that this leader lacks,
+   * because it has loaded the session from a snapshot.
+   */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
     if (role !== undefined) {
@@ -216,7 +242,7 @@ export class RelayedClients implements SessionWatcher {
     return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
   }
 
-  /** Without keys and principals, everybody who reaches the cluster counts as a member. */
+  /** Whether everybody who reaches the cluster counts as a member, because it has no security keys or authenticator. */
   get #isOpenToAll(): boolean {
     const { aeron, authenticator } = this.#dependencies;
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
@@ -300,7 +326,12 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /** @returns the memory that the messages of the lane's caller take afterwards. */
+  /**
+   * Adds `changeLength` to the memory of the caller's waiting messages, and tells the gateway when to hold or release
+   * the caller.
+   *
+   * @returns the memory that the caller's waiting messages take afterwards.
+   */
   #count({ gateway, caller }: Lane, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;

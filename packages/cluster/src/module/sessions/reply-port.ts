@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the reply endpoint of a member open, in every role and during elections. Clients open their paths to it, and
- * the media driver sends their egress along these. See ADR 276.
+ * Keeps the reply endpoint of a member open, in every role and during elections. Each client opens a path to that
+ * endpoint, and the media driver sends the client's egress along the path. See ADR 276.
  */
 import type { Publication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
@@ -11,7 +11,7 @@ import { withSecurity } from '../../protocol/client-security.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 5e9;
-/** The publication only holds the socket, and sends nothing. */
+/** The channel of a publication that sends nothing, and exists only to keep the socket open. */
 const HOLDER = 'aeron:udp?accepts-paths=true|control-mode=response|response-correlation-id=prototype|alias=reply-port';
 const STREAM_ID = 102;
 /** These parameters of `egressChannel` concern the socket. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication by which the leader answers a client. It is added without waiting, because clients may give names
- * that do not resolve.
+ * The publication by which the leader answers a client. It is added without waiting, because a client may give a host
+ * name that does not resolve.
  *
- * The services share it, and so do all sessions with the same channel. So a client has one image: it gets events and
- * messages in order, and notices any loss.
+ * The services share this publication, and so do all sessions with the same channel. A client therefore has a single
+ * image, on which it gets events and messages in order, and notices any loss.
  */
 
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
@@ -19,26 +19,27 @@ import { asKeyless, GATEWAY_PARAMETER, OWNER_PARAMETER, ownerOf, withOwner } fro
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
- * An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat,
- * and misses what is sent before.
+ * How long the leader waits before it sends to a new client on an existing publication. That publication may look
+ * connected because of an earlier client. The new client joins it only after the next heartbeat, and would miss
+ * anything sent before.
  */
 const JOIN_DELAY_NS = 250_000_000;
 
 /**
- * The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus
- * channel. A backup with the key of a replica is restricted like a client. The stream to a client that is `inherited`
- * from an earlier leader is added only at its first poll.
+ * The party that named the response channel: a client with a session, a client that asks for a session, or a member on
+ * the consensus channel. A backup with the key of a replica is restricted like a client. `inherited` is a client of an
+ * earlier leader, whose publication is added only at the first poll.
  */
 type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonly isBackup?: boolean } | 'member';
 
 /**
- * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
- * port or a socket of the member.
+ * The channel parameters that a client may choose if the driver has security keys. With `control`, `interface` or
+ * `tags`, a client could take a UDP port or a socket of the member.
  */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
 /**
- * Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold
- * memory.
+ * No requester may choose `OWN_PARAMETERS`, which set the security and the owner of the replies. A remote client may
+ * not choose `MEMORY_PARAMETERS` either, because it could make the member hold memory with them.
  */
 const OWN_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
@@ -79,7 +80,7 @@ export class ResponseStream {
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       this.channel = isRestricted && identity?.startsWith('address:') ? asKeyless(this.channel) : this.channel;
-      // The channel of a backup is for members, and its key may receive from them.
+      // The channel of a backup keeps the security for members, because a backup's key may receive from members.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
@@ -93,12 +94,12 @@ export class ResponseStream {
     }
   }
 
-  /** Whether the client receives. */
+  /** Whether the publication has a connected subscriber. */
   get isConnected(): boolean {
     return this.#publication?.isConnected === true;
   }
 
-  /** Whether a client that has only just subscribed receives. */
+  /** Whether a message would reach a client that has only just subscribed. See `JOIN_DELAY_NS`. */
   reachesNewClient(nowNs: number): boolean {
     return this.isConnected && nowNs >= this.#joinedAtNs;
   }
@@ -140,7 +141,7 @@ export class ResponseStream {
     return writer.send(this.#publication, name, fields);
   }
 
-  /** A message of an extension. @returns whether it was sent. */
+  /** Sends a message of an extension. @returns whether it was sent. */
   sendBytes(bytes: Uint8Array): boolean {
     const offer = (): number => this.#publication?.offer(bytes) ?? 0;
     const result = offer();
@@ -179,7 +180,7 @@ function requestedChannel(channel: string, isRestricted: boolean, isRemote: bool
 
 /** @throws AeronError SECURITY if the replies would go to a stream that the node itself reads. */
 function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel: string, streamId: number): void {
-  // The parts of a node talk over IPC.
+  // IPC is refused, because the parts of a node talk to each other over IPC.
   if (ChannelUri.parse(channel).isIpc) {
     const details = `responseChannel=${channel} responseStreamId=${streamId}`;
     const advice = 'Give that client a UDP egress channel, or let it connect over IPC';
@@ -188,14 +189,14 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
       `a client that has connected over UDP asks for replies over IPC: ${details}. ${advice}`,
     );
   }
-  // A reply has the header of a request. It could circle with the key of this member, also after that of the client is
-  // revoked.
+  // A reply has the same header as a request. On the ingress stream it could loop back as a request with the key of
+  // this member, even after the client's key is revoked.
   if (streamId === ingressStreamId) {
     throw new AeronError('SECURITY', `a client asks for replies on the stream of ingress: streamId=${streamId}`);
   }
 }
 
-/** The client's channel, with the parameters of the egress channel on top. */
+/** Returns the client's channel, with the parameters of the egress channel added. These override the client's. */
 function responseChannel({ egressChannel, isIpcIngressAllowed }: ConsensusModuleConfig, channel: string): string {
   const uri = ChannelUri.parse(channel);
   if (egressChannel === undefined) {

@@ -1,27 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rules of admission, without I/O: whose message may go to the services now. See ADR 220.
+ * The rules of admission, without I/O. They decide whose message may go to the services now. Work is "ahead" if it is
+ * admitted but not yet done. See ADR 220.
  *
- * - Room: the services get only a short time of work ahead of what they have done.
- * - Turns: of those who wait, the caller goes first that will have used least time, and likewise among its sessions.
- * - Windows: an estimate can be wrong. So the number of calls ahead starts low, and grows only while they turn out
- *   cheap.
+ * - Room: the work that is ahead may take the services only a short time.
+ * - Turns: among the waiting callers, the one that will have used the least service time goes first. The same rule
+ *   orders the sessions of one caller.
+ * - Windows: an estimate of time can be wrong. So the number of calls ahead starts low, and grows only while the calls
+ *   turn out to be cheap.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
-/** A caller may be this far beyond its turn, so that cheap calls do not alternate one by one. */
+/**
+ * A caller may exceed its fair share by this much service time, so that callers with cheap calls do not alternate after
+ * every call.
+ */
 const TURN_SLACK_NS = 2 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const FIRST_CALL_NS = 5 * NS_PER_MS;
 const FIRST_WINDOW = 2;
-/** It must be above the number of messages that a service may leave unreported. */
+/**
+ * The smallest windows, in calls, of a measured session and of a caller. They must exceed the number of messages that a
+ * service may leave unreported.
+ */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
 /** A window shrinks when it was not used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
-/** Besides the way through the log, this much work keeps a service busy. */
+/** A window holds this much work to keep a service busy, in addition to the work that is on its way through the log. */
 const BUSY_NS = 10 * NS_PER_MS;
-/** Only the way to the services is timed. The way back, and the wake-ups on both, take as long again. */
+/**
+ * How many measured delays a window covers. Only the way to the services is measured; the way back and the wake-ups in
+ * both directions add similar delays.
+ */
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
@@ -31,17 +42,19 @@ const MAX_AHEAD_LENGTH = 4 * 1024 * 1024;
 
 /** What a caller and a session have in common. */
 class Account {
-  /** The service time that it has used. It is raised after an idle period, so that idle time earns no credit. */
+  /**
+   * The service time that the account has used. It is raised after an idle period, so that idle time earns no credit.
+   */
   spentNs = 0;
   /** Calls that are admitted and not done, and their estimated time. */
   aheadCount = 0;
   aheadNs = 0;
-  /** The most calls that it has had ahead, in this period and in the one before. */
+  /** The most calls that the account has had ahead, in this period and in the previous period. */
   #provenCount = 0;
   #earlierCount = 0;
   #periodEndNs = 0;
 
-  /** The number of calls that its recent past justifies. */
+  /** Returns the window that the account has earned: twice the most calls that it has recently had ahead. */
   earnedWindow(nowNs: number, periodNs: number): number {
     if (nowNs >= this.#periodEndNs) {
       this.#earlierCount = nowNs < this.#periodEndNs + periodNs ? this.#provenCount : 0;
@@ -71,7 +84,7 @@ class Line {
     this.#lowestNs = Number.POSITIVE_INFINITY;
   }
 
-  /** @returns whether it is the first so far. */
+  /** Adds a waiting account. @returns whether it goes before all accounts that were added so far. */
   add({ spentNs, aheadNs }: Account, wantedNs: number): boolean {
     const isFirst = spentNs + aheadNs + wantedNs < this.turnNs;
     this.turnNs = Math.min(this.turnNs, spentNs + aheadNs + wantedNs);
@@ -87,26 +100,26 @@ class Line {
   }
 }
 
-/** All sessions with one key, or without keys from one address. */
+/** The account of one caller: all sessions with the same security key or, without keys, from the same address. */
 export class CallerAccount extends Account {
   readonly line = new Line();
-  /** The last estimate of any of its sessions. */
+  /** The latest estimate of the time per call, from any of the caller's sessions. */
   callNs = 0;
-  /** What the first of its waiting sessions wants. */
+  /** The estimated time for the message of the caller's first waiting session. */
   wantedNs = 0;
 }
 
 export class SessionAccount extends Account {
   readonly caller: CallerAccount;
-  /** What its calls have cost lately, on average. */
+  /** The average service time of the session's recent calls. */
   callNs: number;
-  /** The sum of the prices of its calls that are ahead. */
+  /** The sum of the prices (expected run times) of the session's calls that are ahead. */
   pricedNs = 0;
-  /** The estimate for the message that waits. */
+  /** The estimated time for the session's waiting message. */
   wantedNs = 0;
   /** The last pass in which it was held back. */
   heldPass = 0;
-  /** What is known since the last estimate. */
+  /** The service time and the number of calls that were reported since the last estimate. */
   newNs = 0;
   newCount = 0;
   #pastNs = 0;
@@ -143,12 +156,12 @@ export interface Load {
 
 interface Admitted extends Load {
   readonly session: SessionAccount;
-  /** The log position of its end, or the id of a query. */
+  /** The log position at the end of the message, or the id of the query. */
   readonly place: number;
   next: Admitted | undefined;
 }
 
-/** The two ways to the services. Each keeps its order. */
+/** The two routes to the services. Each route keeps its messages in order. */
 export type Way = 'log' | 'queries';
 
 export class Turns {
@@ -166,10 +179,13 @@ export class Turns {
   #aheadLength = 0;
   #nowNs = 0;
   #pass = 0;
-  /** How long a message takes to reach the services. Work that is on its way does not keep them busy. */
+  /**
+   * How long a message takes to reach the services. It is added to the room, because work that is still on its way does
+   * not keep the services busy.
+   */
   #delayNs = 0;
   #lastDelayNs = 0;
-  /** The longest recent delay. A window must bridge it, or a service on a busy machine would run dry. */
+  /** The longest recent delay. A window must cover it, or a service on a busy machine would run out of work. */
   #peakDelayNs = 0;
 
   constructor(maxAheadNs: number) {
@@ -197,7 +213,10 @@ export class Turns {
     }
   }
 
-  /** The most calls that the session may have ahead before it adds a message, and the most calls of that message. */
+  /**
+   * Returns the session's window, in calls. It limits both the calls that the session may have ahead before it adds a
+   * message, and the calls in that message.
+   */
   windowOf(session: SessionAccount): number {
     if (!session.isMeasured) {
       return FIRST_WINDOW;
@@ -208,7 +227,10 @@ export class Turns {
     return Math.max(SESSION_WINDOW, Math.min(earned, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
   }
 
-  /** Whether a waiting session must go on waiting, whatever its message costs. That saves pricing the message again. */
+  /**
+   * Whether a waiting session must go on waiting, whatever its message costs. If so, the message need not be priced
+   * again.
+   */
   staysHeld(session: SessionAccount): boolean {
     const staysHeld =
       this.held.size > 0 && this.held.has(session) && !(this.#hasRoom && this.#isWithinWindows(session));
@@ -218,7 +240,9 @@ export class Turns {
     return staysHeld;
   }
 
-  /** The session counts as waiting until `onAdmitted`, unless the answer is true and the message goes at once. */
+  /**
+   * Whether the session's message may go to the services now. If not, the session counts as waiting until `onAdmitted`.
+   */
   mayAdmit(session: SessionAccount, { callCount, pricedNs, length }: Load): boolean {
     const { caller } = session;
     session.wantedNs = Math.max(callCount * session.callNs, pricedNs) + length * BYTE_NS;
@@ -227,7 +251,7 @@ export class Turns {
     return (isTurn && this.#hasRoom && this.#isWithinWindows(session)) || this.hold(session);
   }
 
-  /** Call it if the way to the services has no room for a message that may go. */
+  /** Marks the session as waiting. Call it if a message may go, but its route to the services has no room. */
   hold(session: SessionAccount): false {
     session.heldPass = this.#pass;
     this.held.add(session);
@@ -253,14 +277,14 @@ export class Turns {
     this.#reprice(session);
   }
 
-  /** A service has spent this time on the session. */
+  /** Charges the session and its caller for time that a service has spent on the session. */
   onCost(session: SessionAccount, durationNs: number): void {
     session.spentNs += durationNs;
     session.caller.spentNs += durationNs;
     session.newNs += durationNs;
   }
 
-  /** All services have come this far. Call it after `onCost`. */
+  /** Records that all services have finished the work up to this position and this query. Call it after `onCost`. */
   onDone(logPosition: number, queryId: number): void {
     const sessions: SessionAccount[] = [];
     this.#takeDone('log', logPosition, sessions);
@@ -273,7 +297,10 @@ export class Turns {
     }
   }
 
-  /** Takes a measured delay. The lower of the last two counts, so one slow sync does not admit more work. */
+  /**
+   * Records a measured delay. The lower of the last two measurements is used, so that one slow sync does not cause more
+   * work to be admitted.
+   */
   onDelay(delayNs: number): void {
     this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
     this.#lastDelayNs = delayNs;
@@ -335,7 +362,10 @@ export class Turns {
     }
   }
 
-  /** A new estimate also applies to the calls that are ahead, so a caller that turns costly is stopped at once. */
+  /**
+   * Applies the session's new estimate to its calls that are already ahead, so that a caller whose calls become costly
+   * is stopped at once.
+   */
   #reprice(session: SessionAccount): void {
     const changeNs = Math.max(Math.round(session.aheadCount * session.callNs), session.pricedNs) - session.aheadNs;
     session.aheadNs += changeNs;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records what one service does with each log entry. The first member that gets there sets the record. All others, and
- * all restarts, must match it.
+ * Records what one service does with each log entry. The first member that applies an entry creates its record. All
+ * other members, and all replays after a restart, must match that record.
  */
 import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
@@ -54,7 +54,7 @@ export class AppliedEntries {
     return this.#applied.get(memberId)?.count ?? 0;
   }
 
-  /** Creates the observer for one start of the service on a member. */
+  /** Creates the observer for one run of the service on a member. */
   observer(memberId: number): ServiceObserver {
     let author = `member ${memberId}`;
     let logPosition = 0;

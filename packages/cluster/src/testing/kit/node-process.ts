@@ -56,7 +56,7 @@ export interface NodeProcessPlan {
   /** The share of the time in which the process may run. */
   readonly cpuShare: () => number;
   readonly onError: (error: Error) => void;
-  /** The process ends by itself. */
+  /** Called when the process ends by itself. */
   readonly onEnd: (failure: Error | undefined) => void;
 }
 
@@ -64,19 +64,25 @@ export class NodeProcess {
   readonly paused = new Set<PartName>();
   /** A client for scripts. Undefined until the driver runs. */
   aeron: Aeron | undefined;
-  /** Read from the CnC file, as a readiness probe does, because `aeron` can time out while the node lives on. */
+  /**
+   * The counters, read directly from the CnC file, as a readiness probe does. The client `aeron` is not used for this,
+   * because it can time out while the node keeps running.
+   */
   countersReader: CountersReader | undefined;
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
   readonly #parts: Part[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
-  /** Duty cycles with work, by part. Those of the driver count only if its clients can notice them. */
+  /**
+   * The number of duty cycles that did work, for each part. A cycle of the driver counts only if the driver's clients
+   * can notice its work.
+   */
   readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
   #isEnding = false;
-  /** The start time of the blocking sync that holds the main thread. */
+  /** The time at which a blocking sync began to block the main thread. */
   #heldSinceMs: number | undefined;
   #cpuPeriodStartMs = 0;
 
@@ -91,7 +97,7 @@ export class NodeProcess {
     return this.#platform.process.isAlive;
   }
 
-  /** Scripts read counters in each step, so the result of the search is kept. */
+  /** Finds a counter of the node. The result is cached, because scripts read counters in each step. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
     const known = this.#counters.get(name);
     const counters = this.countersReader;
@@ -228,7 +234,10 @@ export class NodeProcess {
     }
   }
 
-  /** The share begins with the first turn in a period, because a step of the timeline may be longer than the share. */
+  /**
+   * Whether the process has used up its CPU share of the current period. A period begins when the process first gets a
+   * turn, not at a fixed time, because one step of the timeline may be longer than the whole share.
+   */
   #isThrottled(): boolean {
     const { nowMs } = this.#timeline;
     if (nowMs >= this.#cpuPeriodStartMs + CPU_PERIOD_MS) {
@@ -237,7 +246,10 @@ export class NodeProcess {
     return nowMs - this.#cpuPeriodStartMs >= this.#plan.cpuShare() * CPU_PERIOD_MS;
   }
 
-  /** The main thread pays for its blocking syncs on a slow disk after the duty cycle that has made them. */
+  /**
+   * Whether the main thread is blocked by syncs on a slow disk. The simulation applies this delay after the duty cycle
+   * that has made the blocking syncs.
+   */
   #isHeld(): boolean {
     const { process } = this.#platform;
     if (process.blockingSyncCount === 0) {
@@ -253,7 +265,7 @@ export class NodeProcess {
     return false;
   }
 
-  /** As in a real node, the first part that ends takes the others with it. */
+  /** Stops all parts when one part ends, as a real node does. */
   #end(failure: Error | undefined): void {
     if (!this.#isEnding && this.isAlive) {
       this.#plan.onEnd(failure);
@@ -274,7 +286,7 @@ class DriverTraffic {
     this.#toClients = new BroadcastReceiver(cnc.toClients);
   }
 
-  /** Whether it has sent or received data since the last call. */
+  /** Whether the driver has sent or received data since the last call. */
   hasMovedData(): boolean {
     const { BYTES_SENT, BYTES_RECEIVED, HEARTBEATS_SENT, HEARTBEATS_RECEIVED } = SystemCounterId;
     const heartbeatLength = this.#sum(HEARTBEATS_SENT, HEARTBEATS_RECEIVED) * DATA_HEADER_BLOCK_LENGTH;
@@ -283,7 +295,7 @@ class DriverTraffic {
     return this.#dataLength !== before;
   }
 
-  /** Whether it has told a client about a stream or a counter since the last call. */
+  /** Whether the driver has told a client about a stream or a counter since the last call. */
   hasNotifiedClients(): boolean {
     let hasNotified = false;
     while (this.#toClients.receiveNext()) {

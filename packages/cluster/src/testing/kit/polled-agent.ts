@@ -11,7 +11,10 @@ const SLEEP_FACTOR = 4;
 export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
-  /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
+  /**
+   * Returns a number that changes when there may be new work, which wakes the agent. If the number misses some work,
+   * that work is merely delayed until the sleep ends.
+   */
   readonly activityCount: () => number;
 }
 
@@ -36,7 +39,7 @@ export class PolledAgent {
     const lastSleepMs = activityCount === this.#seenActivityCount ? Math.max(stepMs, this.#sleepMs) : stepMs;
     this.#seenActivityCount = activityCount;
     this.#sleepMs = workCount > 0 ? 0 : SLEEP_FACTOR * Math.min(lastSleepMs, MAX_SLEEP_MS);
-    // Long sleeps end together, so that an idle cluster takes few steps.
+    // The long sleeps of all agents end at the same times, so that an idle cluster needs few steps.
     const longestMs = MAX_SLEEP_MS * Math.min(stepMs, 2);
     this.#dueMs = Math.min(nowMs + this.#sleepMs, (Math.floor(nowMs / longestMs) + 1) * longestMs);
     return workCount;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The script of a simulation that has none of its own: clients send, and faults come and go at random. */
+/** The default script of a simulation: clients send messages, and faults come and go at random. */
 
 import type { MessageBytes } from '@aeron/client';
 import { ConfigurationError } from '@aeron/core';
@@ -46,7 +46,7 @@ export interface FaultOptions {
   readonly message?: (random: SeededRandom, index: number) => MessageBytes;
   /** Number of clients; default 2. */
   readonly clients?: number;
-  /** Virtual time in which faults begin; default 15 s. */
+  /** For how much virtual time new faults are injected; default 15 s. */
   readonly durationMs?: Duration;
   /** The faults to choose from; default all. */
   readonly faults?: readonly FaultName[];
@@ -104,7 +104,10 @@ export async function runFaults(cluster: FaultedCluster, options: FaultOptions):
   await cluster.snapshot();
 }
 
-/** A calm time, one or two faults, and their repair. The next round does not wait until the cluster has recovered. */
+/**
+ * Runs one round: a calm period, one or two faults, and their repair. The next round does not wait until the cluster
+ * has recovered.
+ */
 async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): Promise<void> {
   const { random, nodes } = cluster;
   await cluster.advance(random.nextBetween(1, MAX_CALM_MS));
@@ -124,7 +127,10 @@ async function runRound(cluster: FaultedCluster, faults: readonly FaultName[]): 
   }
 }
 
-/** State that a snapshot leaves out shows only if one member has loaded the snapshot and another has not. */
+/**
+ * Takes a snapshot, and restarts one follower from it. This reveals state that the snapshot leaves out, which shows
+ * only if one member has loaded the snapshot and another has not.
+ */
 async function restartFromSnapshot(cluster: FaultedCluster): Promise<void> {
   await cluster.advance(LAST_LOAD_MS);
   await cluster.snapshot();

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The time that the code of a service takes in a simulation. Without `simulateWork` it takes none. */
+/**
+ * Simulates the time that the code of a service takes. Unless that code calls `simulateWork`, it takes no virtual time.
+ */
 import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
 
 let running: ServiceThread | undefined;
 
 /**
- * Lets the callback or handler that calls it take this much virtual time, in which its service does nothing else. Use
- * it to test how a service behaves under overload. Outside of a simulated service it has no effect.
+ * Makes the calling callback or handler take this much virtual time, during which the service does nothing else. Use it
+ * to test how a service behaves under overload. Outside of a simulated service it has no effect.
  */
 export function simulateWork(durationMs: number): void {
   if (!(durationMs >= 0 && Number.isFinite(durationMs))) {
@@ -15,7 +17,10 @@ export function simulateWork(durationMs: number): void {
   running?.spend(durationMs * NS_PER_MS);
 }
 
-/** Its clock runs ahead while the service works, and the service then rests until the world has caught up. */
+/**
+ * The simulated thread of a service. Its clock runs ahead while the service works. The service then waits until the
+ * clock of the simulated world has caught up.
+ */
 export class ServiceThread {
   readonly clock: Clock;
   readonly #worldClock: Clock;
@@ -30,7 +35,7 @@ export class ServiceThread {
     this.#busyUntilNs = this.clock.nanoTime() + durationNs;
   }
 
-  /** Runs a duty cycle, unless the last one still lasts. @returns the work count. */
+  /** Runs a duty cycle, unless the previous cycle is still running in virtual time. @returns the work count. */
   run(invoker: { invoke(): number }): number {
     if (this.#worldClock.nanoTime() < this.#busyUntilNs) {
       return 1;

@@ -49,10 +49,11 @@ export class SimulationFailure extends Error {
  */
 export function simulate(options: SimulationOptions & FaultOptions): Promise<SimulationReport>;
 /**
- * Runs a script in place of the random faults. It begins when all members have joined the first leader.
+ * Runs a script in place of the random faults. The script begins when all members have joined the first leader.
  *
- * @param script must wait only for the cluster and its clients. Real timers or I/O make the run unrepeatable.
- * @throws SimulationFailure also with what the script throws.
+ * @param script the test to run. It must wait only for the cluster and its clients, because real timers or I/O make the
+ * run unrepeatable.
+ * @throws SimulationFailure, which also wraps any error that the script throws.
  */
 export function simulate<Service extends ClusteredService>(
   options: SimulationOptions<Service>,

@@ -27,8 +27,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   /** The service, or up to 10 of them in the order of their ids. */
   readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
   /**
-   * Creates the code inside a consensus module, for each start of each node. With an extension, `service` is an empty
-   * list. The validator also holds for the services.
+   * Creates the user's code that runs inside a consensus module. It is called for each start of each node. If it
+   * returns an extension, `service` must be an empty list. Its `appVersionValidator` also applies to the services.
    */
   readonly module?: ModuleFactory | undefined;
   /** Number of members, from 1 to 9; default 3. */
@@ -43,12 +43,13 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   /** Whether a node may end with an error; default false, and then such an error fails the simulation. */
   readonly allowsNodeFailures?: boolean;
   /**
-   * Whether a callback may throw without failing the simulation. A real cluster goes on. Default: `allowsNodeFailures`.
+   * Whether a callback of a service may throw without failing the simulation. A real cluster continues after such an
+   * error. Default: `allowsNodeFailures`.
    */
   readonly allowsServiceErrors?: boolean;
   /**
-   * Whether the simulation fails if services act differently on two members; default true. Their entries are always
-   * compared.
+   * Whether the simulation fails if a service acts differently on two members; default true. The log entries that the
+   * members receive are compared in any case.
    */
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */
@@ -64,7 +65,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly log?: (line: string) => void;
   /** @internal Lets a series of simulations use the same memory. */
   readonly memory?: MemoryPool;
-  /** @internal No agent lags, for a test that counts steps. See ADR 210. */
+  /** @internal Runs the agents in a fixed order, so that none lags. It is for tests that count steps. See ADR 210. */
   readonly hasFixedOrder?: boolean;
 }
 
@@ -117,8 +118,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Adds a machine whose member joins the cluster when it is started. It asks all other nodes. They let it add itself
-   * with `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
+   * Adds a machine whose member joins the cluster when it is started. The member sends its join request to all other
+   * nodes. They accept that request if they have `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
    */
   addNode({ standby = false }: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
     const id = this.#nodes.length;
@@ -148,8 +149,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * The member that leads the latest term; undefined if none leads. A leader that is cut off needs some time to notice
-   * that.
+   * The leader of the latest term; undefined if no member leads. A leader that is cut off from the others still leads
+   * until it notices that.
    */
   get leader(): SimulatedNode<Service> | undefined {
     return this.nodes
@@ -172,8 +173,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step.
-   * Rejects with what it throws.
+   * Lets this much virtual time pass, and calls `check` after each step. Use it to show that something does not happen
+   * for a while. It rejects with the error that `check` throws.
    */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
     const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
@@ -371,7 +372,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }
   }
 
-  /** @internal Lets duty cycles take this long while no stream changes and nothing is reported. */
+  /**
+   * @internal Makes each duty cycle take this long while the cluster is calm: no stream changes, and nothing is
+   * reported.
+   */
   setCalmStep(stepMs: number): void {
     this.#timeline.calmStepMs = stepMs;
   }

@@ -60,7 +60,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#diskCapacity = this.host.disk.volumeOf(DATA_DIRECTORY).capacity;
   }
 
-  /** The address by which the calls that change the members name this one. */
+  /** The address that identifies this member in calls that change the membership. */
   get address(): string {
     const members = parseClusterMembers(this.properties['aeron.cluster.members'] ?? '');
     return addressOf(members.find(({ id }) => id === this.id) as ClusterMember);
@@ -111,7 +111,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /**
-   * A client of the node's media driver; undefined while that does not run, and after a long pause has timed it out.
+   * A client of the node's media driver. It is undefined while the driver does not run, and after a long pause has made
+   * the client time out.
    */
   get aeron(): Aeron | undefined {
     const aeron = this.#process?.aeron;
@@ -166,7 +167,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /**
-   * Crashes in place of the n-th call from now on, counted from 1, that changes or syncs a file. It outlasts restarts.
+   * Crashes the node just before the n-th disk call from now that changes or syncs a file. Calls are counted from 1,
+   * and the count continues across restarts.
    */
   crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
     const { disk } = this.host;
@@ -174,7 +176,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     disk.faults.onCall = (operation, path) => {
       if (this.isRunning && changesDisk(operation) && path.includes(pathIncludes) && ++count === n) {
         this.#crash(kind, `operation=${operation} path=${path}`);
-        // The duty cycle still unwinds. What it stores to mapped memory must not reach the files.
+        // The duty cycle still runs while the error unwinds it. So detach the files, to keep its later writes to mapped
+        // memory from reaching them.
         for (const each of this.disk.files()) {
           disk.file('stat', each).detach();
         }
@@ -183,7 +186,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     };
   }
 
-  /** Crashes after the duty cycle that enters the election state of this name, or at the n-th change from now on. */
+  /**
+   * Crashes the node after the duty cycle that enters the named election state. If `when` is a number n, it crashes the
+   * node at the n-th change of the election state from now on.
+   */
   crashOnElectionState(when: string | number, kind: CrashKind = 'power'): void {
     if (typeof when === 'string' && !Object.hasOwn(ELECTION_STATES, when)) {
       throw new RangeError(`unknown election state: state=${when} known=${Object.keys(ELECTION_STATES).join()}`);
@@ -314,7 +320,10 @@ export interface FileCopy {
   readonly length: number;
 }
 
-/** Damage is durable at once. `flip` suits a running member; stop the member for the other kinds. */
+/**
+ * The disk of a simulated node. Damage to its files is durable at once. `flip` may be used on a running member; stop
+ * the member before the other kinds of damage.
+ */
 export class NodeDisk {
   readonly #disk: SimulatedHost['disk'];
   readonly #note: (text: string) => void;
@@ -364,7 +373,10 @@ export class NodeDisk {
     this.#disk.plantFile(path, changed, Math.max(length, changed.length));
   }
 
-  /** Lets reads of the sector with this byte fail with EIO, until it is cut off or written as a whole. */
+  /**
+   * Makes reads of the sector that holds this byte fail with EIO, until the sector is truncated away or completely
+   * rewritten.
+   */
   spoil(path: string, offset: number): void {
     this.#note(`has an unreadable sector: path=${path} offset=${offset}`);
     this.#disk.file('write', path).spoil(offset);
@@ -383,8 +395,8 @@ export class NodeDisk {
   }
 
   /**
-   * Lets the next syncs fail. As on Linux, their data stays readable until the power fails, and no later sync stores
-   * it.
+   * Makes the next syncs fail. As on Linux, the data of a failed sync stays readable until the power fails, but no
+   * later sync stores it.
    */
   failSyncs(count = 1, pathIncludes = DATA_DIRECTORY): void {
     this.#note(`has failing syncs: count=${count} path=${pathIncludes}`);
@@ -392,7 +404,8 @@ export class NodeDisk {
   }
 
   /**
-   * Lets each sync take this long; Infinity stalls them. A blocking sync holds driver, archive and consensus module.
+   * Makes each sync take this long; with Infinity, syncs never end. A blocking sync blocks the driver, the archive and
+   * the consensus module.
    */
   slowSyncs(durationMs: number): void {
     this.#note(`has slow syncs: durationMs=${durationMs}`);

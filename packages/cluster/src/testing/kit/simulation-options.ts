@@ -13,8 +13,8 @@ export type ModuleFactory = (
 export type ServiceFactory<Service extends ClusteredService = ClusteredService> = () => Service;
 
 /**
- * Only paths and lengths differ from a real node. Short terms and segments make a run cheap, and let it cross their
- * borders.
+ * The settings of a simulated node. Only paths and lengths differ from a real node. Short terms and segments make a run
+ * cheap, and make it cross term and segment boundaries.
  */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.dir': '/dev/shm/aeron',

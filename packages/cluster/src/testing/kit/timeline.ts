@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
+/** Drives virtual time: runs the duty cycles of all agents, advances the clocks, and resumes scripts that wait. */
 import { NS_PER_MS } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
 import type { PolledAgent } from './polled-agent.ts';
@@ -8,7 +8,7 @@ import type { PolledAgent } from './polled-agent.ts';
 const MAX_STEP_MS = 16;
 /** The cluster is calm after this many steps without a `stir`. */
 const STIRRED_STEPS = 24;
-/** Taken before a test can install fake timers. */
+/** The real `setImmediate`, saved before a test can install fake timers. */
 const nextTurn = setImmediate;
 
 export class Timeline {
@@ -17,9 +17,12 @@ export class Timeline {
   readonly polledAgents = new Set<PolledAgent>();
   /** The number of times that a script was resumed. */
   resumeCount = 0;
-  /** Shortest step while the cluster is calm. Heartbeats are most of the work then, and long steps bundle them. */
+  /**
+   * The shortest step while the cluster is calm. Most of the work is heartbeats then, and a long step handles several
+   * of them together.
+   */
   calmStepMs = 1;
-  /** Length of the present step. No agent runs within it. */
+  /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;
   #stirredMs = 0;
   readonly #waiters = new Set<() => void>();
