@@ -34,7 +34,7 @@ export type ServiceEvent<Events> = {
 
 /** The members that the client of every service has. */
 export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
-  /** Grants rights on topics, and removes what a caller holds. */
+  /** The calls of an operator, for example to grant rights on topics or to delete a caller's data. */
   readonly admin: AdminCalls;
   /** The events of the service, as a topic: `client.events.consume('journal')`. */
   readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
@@ -46,10 +46,10 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    */
   activate(version: number, options?: CallOptions): Promise<void>;
   /**
-   * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions
-   * declare. It needs the permission `admin`.
+   * Changes a limit on all members, without a new version. The value stays in force until it is set again, even if
+   * later versions declare another. The call needs the permission `admin`.
    *
-   * @param limitBytes a number, or a text such as `'2g'`. Null goes back to the declared value or the default.
+   * @param limitBytes a number, or a text such as `'2g'`. Null restores the declared value or the default.
    */
   setLimit(
     name: keyof MemoryLimits | keyof DiskLimits,
@@ -59,9 +59,9 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /**
-   * Ends the session, and the media driver if the client has brought it. It first lets the handlers of workers and the
-   * bodies of `consume` loops finish. Then it waits up to 5 s for the cluster to confirm their results, and publishes.
-   * Other calls that wait fail with CLOSED.
+   * Ends the session, and stops the media driver if the client has started it. First the running worker handlers and
+   * the bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to confirm their results
+   * and the published messages. All other pending calls fail with CLOSED.
    */
   close(options?: CloseOptions): Promise<void>;
 }
@@ -77,10 +77,13 @@ export type ServiceCalls<S extends Shape> = ClientBase<S> &
   CallFunctions<S['commands'], CommandOptions> &
   CallFunctions<S['queries'], CallOptions>;
 
-/** The calls of a client that reads at a standby: the queries of the service, and these members. */
+/** The calls of a client that reads from a standby: the service's queries, plus the properties listed here. */
 export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof Symbol.asyncDispose> &
   StandbyTopicCalls & {
-    /** As at the leader, and with the same checkpoints. `now` is the newest event of the standby. */
+    /**
+     * The events of the service, with the same checkpoints as at the leader. `now` means the newest event that the
+     * standby has.
+     */
     readonly events: ReadableTopic<ServiceEvent<S['events']>>;
     /** The status, as far as the standby has applied the log. */
     status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
@@ -97,10 +100,10 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
 export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullable<Service['shape']>['events']>>;
 
 /**
- * Registers with the service, and makes the client. Closing the client closes the transport.
+ * Registers with the service, and creates the client. Closing the client closes the transport.
  *
- * @param options bound the wait for the registration.
- * @returns `StandbyCalls` instead if the transport leads to a standby.
+ * @param options the timeout and signal for the registration.
+ * @returns the client. If the transport leads to a standby, its actual type is `StandbyCalls`.
  */
 export async function createClient<S extends Shape>(
   rules: Rules,
@@ -143,7 +146,10 @@ export async function createClient<S extends Shape>(
   };
 }
 
-/** Two clients with the same id are connected to the same cluster. */
+/**
+ * Returns the id of the cluster incarnation to which a client is connected. If two clients have the same id, they are
+ * connected to the same cluster.
+ */
 export function incarnationIdOf(client: object): string | undefined {
   return (client as { [INCARNATION_ID]?(): string | undefined })[INCARNATION_ID]?.();
 }
@@ -164,7 +170,7 @@ export async function setLimit(calls: Calls, name: string, given: Size | null, o
   return status as ServiceStatus;
 }
 
-// The client that reads at a standby. Each answer of a standby is wrapped in one that tells its age. See ADR 208.
+// The client that reads from a standby. A standby wraps each answer together with the age of its state. See ADR 208.
 
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {
@@ -175,11 +181,14 @@ export interface StandbyOptions extends CallOptions {
 /** The answer of a standby. */
 export interface Aged<Value> {
   readonly value: Value;
-  /** The answer reflects all commands that were committed this long before it arrived. It is an upper bound. */
+  /**
+   * An upper bound for the age of the answer. The answer reflects every command that was committed at least this long
+   * before the answer arrived.
+   */
   readonly ageMs: number;
 }
 
-/** Replaces the members of an ordinary client that differ. */
+/** Creates the properties in which the client of a standby differs from an ordinary client. */
 function standbyMembers(rules: Rules, calls: Calls, host: ClientHost): object {
   const aged = async (what: string, ask: () => Promise<unknown>, options: StandbyOptions = {}) => {
     const maxAgeMs = durationOf('maxAgeMs', options.maxAgeMs ?? Infinity);
@@ -188,7 +197,8 @@ function standbyMembers(rules: Rules, calls: Calls, host: ClientHost): object {
     }
     const startMs = calls.nowMs();
     const answer = decodeAgedOutcome(await ask());
-    // The standby tells the age at the arrival of the query, which was at some time during this call.
+    // The standby reports its age at the moment when the query arrived. That moment was somewhere within this call, so
+    // the call's whole duration is added.
     const ageMs = Math.ceil(answer.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
       const text = `${what}: the state of the standby may be too old: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same
- * commands. An operator's value wins, then one that the code declares, then a fraction of the first leader's heap or
- * disk. See ADR 229.
+ * commands. A value that an operator has set has the highest priority, and then a value that the service's code
+ * declares. The default is a fraction of the first leader's heap or disk. See ADR 229.
  */
 import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';
 import type { DiskLimits, MemoryLimits } from './shape.ts';
 
 /**
- * The default of each limit is at most this fraction of the heap. The rest is for the garbage collector, for the old
- * rows that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the
- * limit. Those two are outside the heap, but its size stands for the memory that the process was given.
+ * The default of each limit is at most this fraction of the heap. The rest is left for the garbage collector, and for
+ * the old rows that a snapshot is still writing. It also covers idempotency keys and answers, of which all callers
+ * together may hold twice the limit. Keys and answers are stored outside the heap, but the heap size serves as an
+ * estimate of the memory that the process was given.
  */
 const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryBytes: 1 / 4,
@@ -22,9 +23,12 @@ const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
 const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
-/** However small the reserve is, a few of the longest answers fit. */
+/**
+ * The bound that follows from the disk reserve is at least this, so that a few answers of the maximum length always
+ * fit.
+ */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
-/** Less would leave no room for a single client. */
+/** The lowest limit that an operator can set. A lower one would leave no room even for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_FRACTIONS) as readonly (keyof MemoryLimits)[];
@@ -32,7 +36,8 @@ const DISK_LIMIT_NAMES = ['eventDiskBytes', 'topicDiskBytes', 'deadLetterDiskByt
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
 /**
- * The replicated values from which the limits follow. The sizes are those of the leader when the first version began.
+ * The replicated values from which the limits are calculated. The heap, disk and reserve sizes are those that the
+ * leader had when the service's first version began.
  */
 export interface LimitInfo {
   readonly heapBytes: number;
@@ -42,7 +47,10 @@ export interface LimitInfo {
 }
 
 export interface RulesInForce extends Rules {
-  /** `topicDiskBytes` in a cluster whose callers have no names. They share with nobody, so it has no default. */
+  /**
+   * Replaces `topicDiskBytes` in a cluster whose callers have no names. Such callers share the disk with no other
+   * caller, so the limit applies only if it was set or declared.
+   */
   readonly anonymousDiskBytes: number;
 }
 
@@ -62,8 +70,10 @@ export function withLimitsInForce(rules: Rules, info: LimitInfo): RulesInForce {
 }
 
 /**
- * Each snapshot has the keys, the answers and the held messages of all callers, so they must fit a small disk. Answers
- * and held messages still grow at a full disk, so they must also fit the reserve. The service itself bounds its tables.
+ * Returns upper bounds for the default memory limits, based on the disk size. Each snapshot contains the idempotency
+ * keys, answers and held messages of all callers, so these must fit even on a small disk. Answers and held messages
+ * still grow while the disk is full, so they must also fit into the disk reserve. Tables get no such bound, because the
+ * service's own code controls their size.
  */
 export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'diskBytes' | 'reserveBytes'>) {
   const ofDisk = Math.floor(diskBytes * SNAPSHOT_DISK_FRACTION);
@@ -77,8 +87,9 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
 }
 
 /**
- * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
- * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
+ * Returns the default disk limits per caller. All callers together may hold twice a limit. So topics leave a third of
+ * the unreserved disk to the log, and dead letters take at most half of the disk reserve. A reserve that is too large
+ * for its disk counts as three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
   const keptLength = Math.min(reserveBytes, (3 / 4) * diskBytes);
@@ -94,7 +105,11 @@ export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
   return { tableMemoryBytes, keyMemoryBytes, answerMemoryBytes };
 }
 
-/** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */
+/**
+ * Checks an operator's request to set a limit. A length of null removes the operator's value.
+ *
+ * @returns the problem, or undefined if the request is valid.
+ */
 export function limitProblem(name: string, length: number | null): string | undefined {
   if (!LIMIT_NAMES.some((each) => each === name)) {
     return `an operator can't set this limit: name=${name} known=${LIMIT_NAMES}`;
@@ -104,7 +119,7 @@ export function limitProblem(name: string, length: number | null): string | unde
     : `a limit must be a whole number of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
 }
 
-/** The option of Node for the least heap that holds these limits, and that heap in bytes. */
+/** Returns the smallest heap that is safe for these limits, in bytes and as a command-line option of Node. */
 export function neededHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
   const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_FRACTION;
   return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };

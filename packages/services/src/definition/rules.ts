@@ -26,7 +26,10 @@ import {
 } from './shape.ts';
 
 const MIB = 1024 ** 2;
-/** The client has these itself. With `then` it would pass for a promise. */
+/**
+ * Names that handlers can't have, because the client object already uses them. `then` is reserved too, because a client
+ * with that method would be mistaken for a promise.
+ */
 const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
 /** Permissions that belong to no handler or event. */
 const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
@@ -46,7 +49,10 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
-  /** Those that an operator can set are upper bounds, unless they are declared. See `withLimitsInForce`. */
+  /**
+   * The declared limits, and the defaults of all others. For a limit that an operator can set, the default is only an
+   * upper bound. See `withLimitsInForce`.
+   */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
@@ -172,7 +178,10 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
   return [tableName, indexes];
 }
 
-/** A rule whose name is misspelled or ambiguous must not pass, because its call would stay open. */
+/**
+ * Returns the rules with one more permission. A misspelled or ambiguous name throws, because the intended call would
+ * otherwise stay open to all callers.
+ */
 export function withPermission(rules: Rules, name: string, permission: Permission): Rules {
   const count = namesOf(rules).filter((each) => each === name).length;
   check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
@@ -207,7 +216,10 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
-/** The declarations that decide what an entry of the log does, and who gets an answer. */
+/**
+ * The parts of the schema hash. They are the declarations that decide what a log entry does, and which callers get an
+ * answer.
+ */
 const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
   commands: ({ commands, hasTopics, publishes }) => [
     ...commands.keys(),
@@ -224,8 +236,9 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
 };
 
 /**
- * The schema hash of a version, which has a hash for each part. It covers no code, no queries, and no indexes that
- * refuse nothing, so a release can change those. It stays the same when older versions are dropped from the code.
+ * Returns the schema hash of a version, which consists of one hash for each part. It covers neither code, nor queries,
+ * nor non-unique indexes, so a release can change those within a version. The hash stays the same when older versions
+ * are removed from the code.
  */
 export function schemaHashOf(rules: Rules): string {
   const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
@@ -234,7 +247,10 @@ export function schemaHashOf(rules: Rules): string {
     .join('-');
 }
 
-/** Names the parts in which the rules differ from a schema hash, with the declarations that the rules have there. */
+/**
+ * Lists the parts in which the rules do not match a schema hash. Each entry names the part, and what the rules declare
+ * for it.
+ */
 export function schemaHashDifferences(rules: Rules, schemaHash: string): string[] {
   const [own, found] = [schemaHashOf(rules).split('-'), schemaHash.split('-')];
   return Object.entries(SCHEMA_HASH_PARTS)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The builder with which a user defines a service. It is a chain of calls, because TypeScript infers each link from
- * those before it.
+ * The builder with which a user defines a service. A definition is a chain of method calls, so that TypeScript can
+ * infer the types of each call from the calls before it.
  */
 
 import type { CallError } from '../wire/call-error.ts';
@@ -54,7 +54,7 @@ export type Upgraded<S extends Shape, State, Events, Errors, Topics = None> = Sh
   Merged<S['topics'], Topics>
 >;
 
-/** The value that the permission for each name gets. */
+/** Maps the name of each permission to the type of the value that its function receives. */
 export type Permitted<S extends Shape> = {
   [Name in keyof (S['commands'] & S['queries'])]: (S['commands'] & S['queries'])[Name] extends [infer Input, unknown]
     ? OutputOf<Input>
@@ -95,7 +95,8 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Adds a command, or replaces that of an earlier version. It runs on all members, atomically and once for each call.
+   * Adds a command, or replaces the command of this name from an earlier version. The handler runs on all members,
+   * atomically and once for each call.
    */
   command<Name extends string, Input extends Schema, Result>(
     name: Name,
@@ -124,17 +125,18 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Says who may call a command or a query, or see an event. Unless the function returns true, the call fails with
-   * FORBIDDEN, or the event is left out for that caller. Four names are special:
+   * Adds a permission, which decides who may call a command or a query, or see an event. Unless the function returns
+   * true, the call fails with FORBIDDEN, or the event is left out for that caller. Four names are special:
    *
-   * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that
-   *   made it.
-   * - `topics` is asked with an action and the name of a topic, and can forbid what a grant or an ACL allows.
-   *   With it, no grant is needed to create a topic, or to publish, read or consume where the topic has no ACL.
-   * - `admin` allows `activate`, `setLimit`, `client.admin`, and using the consumers of others for the events. Without
-   *   it, only members may, or anybody if the cluster has neither keys nor an authenticator.
-   * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
-   *   It never allows what would be forbidden without it. It gets no value, so it is asked before the schema.
+   * - `consumers` receives the name of a consumer of the events. Without this permission, only the caller that created
+   *   a consumer may use its name.
+   * - `topics` receives an action and the name of a topic, and can forbid what a grant or an ACL allows. With this
+   *   permission, no grant is needed to create a topic, or to publish, read or consume if the topic has no ACL.
+   * - `admin` allows `activate`, `setLimit`, `client.admin`, and the use of other callers' event consumers. Without
+   *   this permission, only members may do that, or anybody if the cluster has neither keys nor an authenticator.
+   * - `*` applies to all other names that have no permission of their own. Without `*`, those names are open to all
+   *   clients. `*` never allows what would otherwise be forbidden. It receives no value, so it is checked before the
+   *   schema validates the input.
    */
   allow<Name extends keyof Permitted<S> & string>(
     name: Name,
@@ -144,10 +146,11 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Begins the next version. It inherits all that it does not replace, and takes effect when all members run it.
+   * Begins the next version. The version inherits all declarations that it does not replace, and takes effect when all
+   * members run it.
    *
-   * @param options in `migrate`, `previous` has the tables as they were before. A new cluster begins at the newest
-   * version, without a migration.
+   * @param options the declarations of the new version. In `migrate`, `previous` has the tables as they were before the
+   * upgrade. A new cluster begins at the newest version, without a migration.
    */
   upgrade<
     State extends Record<string, TableDeclaration> = None,

@@ -6,7 +6,7 @@ import type { MessageHeaders } from '../wire/records.ts';
 /** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
 
-/** A row as a table hands it out. */
+/** The deeply read-only type in which a table returns a row. */
 export type Frozen<Value> = Value extends Uint8Array | Date | string | number | bigint | boolean
   ? Value
   : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
@@ -52,7 +52,7 @@ export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = Non
   extends Iterable<[Key, Frozen<Row>]> {
   /** Number of rows. */
   readonly size: number;
-  /** The row, or undefined. To change it, `set` a new one. */
+  /** Returns the row with this key, or undefined. Rows are frozen, so to change one, `set` a new row. */
   get(key: Key): Frozen<Row> | undefined;
   /** Whether there is a row with this key. */
   has(key: Key): boolean;
@@ -63,21 +63,22 @@ export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = Non
   /** All keys with their rows. */
   entries(): IterableIterator<[Key, Frozen<Row>]>;
   /**
-   * Keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A loop may change
-   * the table, and then goes on behind the last row that it has seen.
+   * Iterates over keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A
+   * loop may change the table. The iteration then continues after the last row that it has returned.
    */
   range<Name extends keyof Indexes>(
     index: Name,
     ...range: RangeOf<Indexes[Name]>
   ): IterableIterator<[Key, Frozen<Row>]>;
-  /** The first key and row of that range, or undefined. */
+  /** Returns the first key and row that `range` would give for the same arguments, or undefined. */
   first<Name extends keyof Indexes>(index: Name, ...range: RangeOf<Indexes[Name]>): [Key, Frozen<Row>] | undefined;
 }
 
 /** A table in a command, a timer or a migration. */
 export interface Table<Row, Key extends TableKey = string, Indexes = None> extends ReadonlyTable<Row, Key, Indexes> {
   /**
-   * Stores a frozen copy. If a unique index has its values already, the call fails with NOT_UNIQUE.
+   * Stores a frozen copy of the row. If another row has the same values in a unique index, the call fails with
+   * NOT_UNIQUE.
    *
    * @throws AeronError INVALID_ARGUMENT unless the row is plain data.
    */
@@ -129,7 +130,7 @@ function tableWith<Row, Key extends TableKey, Indexes>(
   };
 }
 
-/** The types of a service. Each part is a record by name. */
+/** The types of a service. Each property maps names, such as those of tables or commands, to their types. */
 export interface Shape<
   State = unknown,
   Events = unknown,
@@ -148,7 +149,7 @@ export interface Shape<
   readonly topics: Topics;
 }
 
-/** A record without names. */
+/** The empty record type. */
 export type None = Record<never, never>;
 
 /** `Base` with the names of `Changes` added or replaced. */
@@ -173,12 +174,15 @@ export type ReadonlyTables<State> = {
 /** The parameter for a value of a schema. It is optional if the schema accepts undefined. */
 export type Argument<S> = undefined extends InputOf<S> ? [value?: InputOf<S>] : [value: InputOf<S>];
 
-/** One of the names, a value of its schema, and further parameters. */
+/** A parameter list: the name of one of the schemas, a value for that schema, and then the parameters in `Rest`. */
 export type Named<Schemas, Rest extends unknown[] = []> = {
   [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>, ...Rest];
 }[keyof Schemas];
 
-/** One of the topics that a service declares, a value for it, and what can be sent with that. */
+/**
+ * The parameter list of `publish`: a topic that the service declares, a value for that topic, and the message's
+ * options.
+ */
 export type Outgoing<Topics> = {
   [Name in keyof Topics]: [
     topic: Name,
@@ -202,7 +206,10 @@ export interface QueryContext<S extends Shape> extends CallerContext<S> {
   readonly fail: (...error: Named<S['errors']>) => never;
 }
 
-/** The context of a command, a timer or a migration. If it throws, nothing that it has done here takes effect. */
+/**
+ * The context of a command, a timer or a migration. If the handler throws, nothing that it has done through the context
+ * takes effect.
+ */
 export interface Context<S extends Shape> {
   readonly state: Tables<S['state']>;
   /** As in `CallerContext`. It is empty in a timer and in a migration. */
@@ -215,7 +222,10 @@ export interface Context<S extends Shape> {
   readonly publish: (...message: Outgoing<S['topics']>) => void;
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
-  /** Schedules a timer: `after(1000).expire(id)`. That returns an id for `cancel`. */
+  /**
+   * Schedules a timer, as in `after(1000).expire(id)`, where `expire` is the timer's name. The call returns an id for
+   * `cancel`.
+   */
   readonly after: (delayMs: Duration) => {
     readonly [Name in keyof S['timers']]: (...input: Argument<S['timers'][Name]>) => number;
   };
@@ -224,31 +234,37 @@ export interface Context<S extends Shape> {
 }
 
 /**
- * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may
- * use the memory for keys and answers, less half of what the other identities use.
+ * Limits on the resources that callers can make a service use. The limits are part of the service's replicated rules,
+ * so changing one in the code needs a new version. The memory for idempotency keys and answers is shared: each caller
+ * may use the limit, minus half of what all other callers use.
  */
 export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /**
-   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event, a
-   * message or a timer 20. Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
+   * The maximum work of one handler call; default 4 million. Each row of a loop costs 1, and each lookup 4. Each
+   * change, event, message or timer costs 20. Every 16 copied bytes cost 1 more. Beyond the limit, the call fails with
+   * LIMIT_REACHED.
    */
   readonly maxWork: number;
-  /** How long an idempotency key is sure to hold; default 2 minutes. */
+  /** The minimum time for which the service remembers an idempotency key; default 2 minutes. */
   readonly keyTtlMs: number;
-  /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
+  /**
+   * How long the service remembers an idempotency key if there is enough memory. Default: 1 hour, or `keyTtlMs` if you
+   * set that.
+   */
   readonly keyMaxTtlMs: number;
   /** Events are deleted at this age; by default never. */
   readonly eventMaxAgeMs: number;
   /**
-   * With `drop`, the default, this age and `eventDiskBytes` delete the oldest events. With `refuse`, those that a
-   * named consumer lacks stay, and commands that emit are refused at `eventDiskBytes`.
+   * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. With `drop`, the default, the oldest events are
+   * deleted. With `refuse`, events stay until every named consumer has handled them, and commands that emit are refused
+   * at `eventDiskBytes`.
    */
   readonly whenEventsFull: 'drop' | 'refuse';
 }
 
 /**
- * The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. Those
- * for keys and answers are also at most 1/32 of the disk.
+ * The memory limits, which an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are
+ * lower. The defaults for idempotency keys and answers are also at most 1/32 of the disk.
  */
 export interface MemoryLimits {
   /**
@@ -256,22 +272,29 @@ export interface MemoryLimits {
    * need more fail with LIMIT_REACHED.
    */
   readonly tableMemoryBytes: number;
-  /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
+  /**
+   * Bytes for idempotency keys and their results; default 256 MiB. Beyond that, calls with new keys fail with
+   * LIMIT_REACHED.
+   */
   readonly keyMemoryBytes: number;
   /**
-   * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client of the
-   * identity is forgotten.
+   * Bytes for stored answers that clients may not have received yet; default 64 MiB. Beyond that, the service forgets
+   * the caller's client that has been silent for the longest time.
    */
   readonly answerMemoryBytes: number;
 }
 
-/** Further limits that an operator can change with `setLimit`. Each caller has a quota of those for topics. */
+/**
+ * The disk limits, which an operator can change with `setLimit`. The limits for topics and dead letters are quotas for
+ * each caller.
+ */
 export interface DiskLimits {
   /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
   readonly eventDiskBytes: number;
   /**
    * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a
-   * third of the first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
+   * third of the first leader's disk, not counting the storage reserve. There is no default limit in a cluster that has
+   * neither security keys nor principals.
    */
   readonly topicDiskBytes: number;
   /**
@@ -307,8 +330,8 @@ export interface VersionOptions<State, Events, Errors, Topics = None> {
   /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
   readonly topics?: boolean;
   /**
-   * The topics that `publish` takes in a handler. They exist as soon as this version begins, and belong to the members.
-   * It needs `topics: true`.
+   * The topics to which handlers may `publish`, with their schemas. The topics exist as soon as this version begins,
+   * and the cluster's members own them. This option needs `topics: true`.
    */
   readonly publishes?: Topics;
 }
@@ -362,7 +385,7 @@ export function isSchema(value: unknown): value is Schema {
 export function validate(schema: Schema, value: unknown, what: string): unknown {
   const result = schema['~standard'].validate(value);
   if ('then' in result) {
-    result.catch(() => undefined); // the error below says more
+    result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
     throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could differ`);
   }
   if (result.issues === undefined) {

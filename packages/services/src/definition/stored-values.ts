@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What is stored of a value that a schema has checked. Whoever reads it validates it again, with the schema of its own
- * release. So the stored form must give the checked value once more. See ADR 272.
+ * Decides in which form a value is stored after a schema has checked it. Each reader validates the stored value again,
+ * with the schema of its own release. So validating the stored form must give the same result as the first check. See
+ * ADR 272.
  */
 import { AeronError } from '@aeron/base/internal';
 import { BYTES } from '../wire/bytes.ts';
@@ -14,7 +15,8 @@ type PlainRecord = Record<string, unknown>;
 const copier = new FrozenCopier('request');
 
 /**
- * The value of a message is the output of the schema: without the fields that it strips, and with its defaults.
+ * Returns the value to store for a message. It is the schema's output, so stripped fields are gone and defaults are
+ * filled in.
  *
  * @throws AeronError INVALID_ARGUMENT, also if a reader with the same schema would get another value.
  */
@@ -30,10 +32,12 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
 }
 
 /**
- * The input of a command or a timer is stored as the value of a message is. If that is not possible, it is what was
- * given, less the fields that the schema ignores. Then the members transform it, and add the defaults.
+ * Returns the input to store for a command or a timer. If possible, that is the schema's output, as for a message.
+ * Otherwise it is the given input without the fields that the schema ignores, and the members then transform it and add
+ * the defaults.
  *
- * @param hasKey a repeated call must have the same input, which a default such as the time would change.
+ * @param hasKey whether the call has an idempotency key. A repeated call must then have the same input, so defaults are
+ * not stored: a default such as the current time would differ.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function storedInputOf(schema: Schema, input: unknown, what: string, hasKey = false): unknown {
@@ -45,12 +49,15 @@ export function storedInputOf(schema: Schema, input: unknown, what: string, hasK
     }
     return withoutIgnoredFields(schema, copier.copy(input, what, MAX_VALUE_LENGTH));
   } catch {
-    // An output that is not plain data can hide any part of the input. If the input is at fault, this throws too.
+    // An output that is not plain data may contain any part of the input, so the whole input is stored. If the input is
+    // not plain data either, this copy throws too.
     return copier.copy(input, what, MAX_VALUE_LENGTH);
   }
 }
 
-/** Whether the schema leaves its own output as it is. It gets a copy, because it may change what it gets. */
+/**
+ * Whether the schema returns its own output unchanged. The schema is given a copy, because it may modify its argument.
+ */
 function isStable(schema: Schema, plain: unknown): boolean {
   try {
     return isSame(plain, validate(schema, copier.copy(plain, 'value', MAX_VALUE_LENGTH), 'value'));
@@ -59,7 +66,11 @@ function isStable(schema: Schema, plain: unknown): boolean {
   }
 }
 
-/** @param plain from the copier, so it has no cycle and no property that is undefined. */
+/**
+ * Compares two values deeply.
+ *
+ * @param plain a result of the copier, so it has no cycle and no property that is undefined.
+ */
 function isSame(plain: unknown, other: unknown): boolean {
   if (plain === other || typeof plain !== 'object' || plain === null) {
     return plain === other || Object.is(plain, other);
@@ -93,10 +104,11 @@ function isRecord(value: unknown): value is PlainRecord {
 }
 
 /**
- * Standard Schema does not tell which fields a schema knows, and one that is missing in the output may have been
- * renamed. But a field that the schema has never looked at can't have changed its output.
+ * Deletes the fields of the input that the schema never reads, because they can't have affected its output. The reads
+ * are observed, since there is no other way to tell: Standard Schema does not list a schema's fields, and a field that
+ * is missing from the output may have been renamed.
  *
- * @param input a copy, which loses those fields.
+ * @param input a copy of the input, from which the fields are deleted.
  */
 function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
   const ignored = new Map<PlainRecord, Set<string | symbol>>();
@@ -122,7 +134,7 @@ function withoutIgnoredFields(schema: Schema, input: unknown): unknown {
       },
     });
   };
-  // The copy looks at all that the schema has passed on unseen.
+  // Copying the output reads all nested values that the schema has passed through without reading, so they are kept.
   copier.copy(validate(schema, watched(input), 'input'), 'input', MAX_VALUE_LENGTH);
   for (const [record, names] of ignored) {
     names.forEach((name) => void Reflect.deleteProperty(record, name));

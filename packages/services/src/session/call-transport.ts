@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that a client needs from below: a way to a cluster, and a clock. Client ids, stored answers, batches and loops
- * lie above it, so they are the same for every transport. See ADR 252.
+ * The interfaces on which a client is built: a transport to the cluster, and a host with a clock. Client ids, stored
+ * answers, batches and loops are implemented on top of them, so they are the same for every transport. See ADR 252.
  */
 
 import type { Envelope, RequestLimits } from '@aeron/base/internal';
 
-/** Fits one message if the term length is 1 MiB or more. */
+/**
+ * The default `batchLength`. A batch of this length fits into one Aeron message if the term length is 1 MiB or more.
+ */
 export const BATCH_LENGTH = 64 * 1024;
 
 /** Carries encoded requests to the leader of a cluster, or to a standby, and brings their answers back. */
 export interface CallTransport {
   readonly host: ClientHost;
   readonly isStandby: boolean;
-  /** The bytes of messages in one request or answer, unless more is known to fit. */
+  /** How many bytes of topic messages go into one request or answer, unless the client knows that more will fit. */
   readonly batchLength: number;
-  /** The longest request that reaches the log, in bytes. Undefined while the cluster has not told it. */
+  /** The maximum length of a request that goes into the log, in bytes. Undefined until the cluster has reported it. */
   maxRequestBytes(): number | undefined;
   /** The id of the cluster's incarnation. It changes when the cluster is restored or bootstrapped again. */
   incarnationId(): string | undefined;
@@ -50,11 +52,14 @@ export interface ClientHost {
   after(delayMs: number, run: () => void, keepsProcessAlive?: boolean): () => void;
   /** Keeps a loop of awaited calls from starving the event loop. */
   readonly turns: {
-    /** @returns what to await if this turn of the event loop is over. */
+    /**
+     * @returns a promise for the next turn of the event loop if the current turn has used up its time, or else
+     * undefined.
+     */
     due(): Promise<void> | undefined;
-    /** @returns a promise that settles as `result` does, but not in a turn that is over. */
+    /** @returns a promise that settles like `result`, but in the next turn if the current turn has used up its time. */
     pass<Result>(result: Promise<Result>): Promise<Result>;
   };
-  /** Gets the errors and warnings for which no call waits. */
+  /** Receives the errors and warnings that belong to no pending call. */
   report(error: Error): void;
 }

@@ -42,20 +42,28 @@ import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import type { CallTransport } from './call-transport.ts';
 
-/** Longer than an election and a new session. */
+/** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
-/** A service that keeps forgetting new clients has too little memory for answers. */
+/**
+ * A command fails when the service has forgotten its client this many times. A service that keeps forgetting new
+ * clients has too little memory for answers, so registering again would not help.
+ */
 export const MAX_REGISTRATIONS = 3;
 /**
- * It limits a list to 125 commands. The leader validates a list as a whole, within the work of one handler (ADR 221).
+ * Each command counts as at least this long, which limits a list to 125 commands. The limit is needed because the
+ * leader validates a whole list within the work limit of one handler (ADR 221).
  */
 const MIN_ITEM_LENGTH = 64;
-/** With so few commands before it, what a command says about the answers is recent enough. */
+/**
+ * Each command carries `oldestPendingId`, which tells the service which stored answers it can drop. If at most this
+ * many commands are pending before it, that value is recent enough. Otherwise `#pack` updates it when the command is
+ * sent.
+ */
 const FRESH_COUNT = 32;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
-/** Commands that are called together share a message, because the way through the log costs more than most handlers. */
+/** Commands that are called together share one message, because a log entry costs more than most handlers do. */
 const ENVELOPE: Omit<Envelope, 'pack'> = {
   maxListLength: MAX_LIST_LENGTH,
   unpack(data, onAnswer) {
@@ -63,7 +71,9 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
     for (const fields of isList(message) ? message : [message]) {
       const answer = decodeAnswer(fields);
       if (answer === undefined) {
-        onAnswer(0, data); // a service that is not typed is detected by its answer to the first request
+        // This is not an answer of a typed service. Pass it to the first request (id 0), which then fails because the
+        // service is not typed.
+        onAnswer(0, data);
       } else {
         onAnswer(answer.id, answer.outcome);
       }
@@ -74,8 +84,8 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
 /** The timeout and the abort signal of a call. */
 export interface CallOptions {
   /**
-   * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this
-   * client was answered. So a batch of any length does not fail while it makes progress.
+   * The timeout for the whole call. By default, a call fails only after 30 s in which neither it nor an earlier call of
+   * this client was answered. So a long series of calls does not time out while it makes progress.
    */
   readonly timeoutMs?: Duration | undefined;
   /** Ends the wait. The call then fails with ABORTED. */
@@ -85,8 +95,8 @@ export interface CallOptions {
 /** The options of a command. */
 export interface CommandOptions extends CallOptions {
   /**
-   * Calls with the same key run once, whichever client of this identity makes them, and all get the first result. See
-   * `keyTtlMs`.
+   * Calls with the same key run only once, and all get the first result. This holds across all clients of the same
+   * caller. See `keyTtlMs`.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -94,7 +104,10 @@ export interface CommandOptions extends CallOptions {
 /** The options of a request that does no harm if it is handled twice. */
 export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesIncarnation' | 'isLongPoll'> {}
 
-/** The service gives the id. The secret keeps other clients from using it. */
+/**
+ * A client's registration with the service. The service assigns the id, and the secret keeps other clients from using
+ * that id.
+ */
 export interface Registration {
   readonly id: number;
   readonly secret: number;
@@ -104,9 +117,9 @@ export class Calls {
   readonly #transport: CallTransport;
   readonly nowMs: () => number;
   #nextId = 0;
-  /** No command with a lower id waits for its answer. */
+  /** All commands with a lower id are no longer waiting for their answers. */
   #oldestPendingId = 0;
-  /** The last command that was made behind a long queue. */
+  /** The id of the last command that was created while more than `FRESH_COUNT` commands were pending before it. */
   #behindUntilId = -1;
   #registration: Registration | undefined;
   /** The incarnation that has given the client its id. */
@@ -122,14 +135,18 @@ export class Calls {
   }
 
   /**
-   * Undefined if the next command has to register first. A restored cluster may not know the client id, and its refusal
-   * of a command that was sent twice would leave the outcome unknown.
+   * The current registration, or undefined if the next command has to register first. A registration from another
+   * incarnation does not count. A restored cluster may not know the client id, and if it refused a command that was
+   * sent twice, the outcome would be unknown.
    */
   get registration(): Registration | undefined {
     return this.#registrationIncarnationId === this.#transport.incarnationId() ? this.#registration : undefined;
   }
 
-  /** Gets an id that outlives sessions. The calls that wait for it go on in the order in which they came. */
+  /**
+   * Registers with the service, which assigns a client id that outlives sessions. Calls that wait for the registration
+   * continue in the order in which they were made.
+   */
   register(wait: () => CallOptions): Promise<Registration> {
     return new Promise((resolve, reject) => {
       this.#unregistered.add(resolve);
@@ -141,7 +158,8 @@ export class Calls {
   }
 
   async #registerFor(waiter: (registration: Registration) => void, wait: () => CallOptions): Promise<void> {
-    // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
+    // Only one call registers at a time, because each client id costs memory in the service. The other calls wait by
+    // sending status queries, so that each call's own timeout and signal apply.
     while (this.#isRegistering && this.#unregistered.has(waiter)) {
       await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
     }
@@ -152,7 +170,8 @@ export class Calls {
     try {
       const registration = this.registration ?? (await this.#hello(wait()));
       const incarnationId = this.#transport.incarnationId();
-      // The registration stays unknown until all have gone on, or a call from a microtask in between would pass them.
+      // The registration is stored only after all waiting calls have continued. Otherwise a new call from a microtask
+      // in between would overtake them.
       while (this.#unregistered.size > 0) {
         this.#unregistered.forEach((resolve) => void resolve(registration));
         this.#unregistered.clear();
@@ -173,8 +192,11 @@ export class Calls {
   }
 
   /**
-   * @param schema undefined for a command about topics, whose input is plain data already.
-   * @param pinned the command is sent only under this registration, and fails if the service has forgotten that.
+   * Sends a command, and returns its result.
+   *
+   * @param schema the schema of the input. Undefined for a command about topics, whose input is plain data already.
+   * @param pinned if given, the command is sent only under this registration, and fails if the service has forgotten
+   * it.
    */
   async command(
     name: string,
@@ -198,7 +220,7 @@ export class Calls {
       const known = pinned ?? this.registration;
       const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
-        // The caller may change the bytes of its input while this call waits.
+        // Copy the input, because the caller may change its bytes while this call waits.
         plain = command === undefined ? detached(plain) : inputOf(command);
       }
       const registration = known ?? (await this.#registerUntil(deadlineMs, signal));
@@ -234,10 +256,11 @@ export class Calls {
         throw unanswered(name, error, signal, sendCount > 0);
       }
       if (answer.code === 'NOT_STARTED') {
-        continue; // the service has stored that answer, so no copy with this id can run
+        continue; // Retry with a new id. The service has stored this answer, so no other copy with the old id can run.
       }
       if (answer.code !== null && answer.data === NOT_LOGGED && answer.code in CALL_ERRORS) {
-        // The answer may be that of an earlier leader, while the next one runs the copy.
+        // If the command was sent more than once, this refusal may come from an earlier leader, while the new leader
+        // runs another copy. The outcome is then unknown.
         return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
       }
       if (answer.code !== 'CLIENT_FORGOTTEN') {
@@ -258,8 +281,9 @@ export class Calls {
   }
 
   /**
-   * A command that has waited in a long queue tells which answers have come since it was made. Otherwise the service
-   * would keep the answers to the whole queue, and forget this client when they fill its memory.
+   * Packs commands into one message. If they have waited in a long queue, the first one gets the current
+   * `oldestPendingId`, which tells the service which answers have arrived meanwhile. Otherwise the service would keep
+   * the answers for the whole queue, and forget this client when they fill its memory.
    */
   #pack(commands: readonly Uint8Array[]): Uint8Array {
     writer.clear();
@@ -341,9 +365,10 @@ function detached(plain: unknown): unknown {
 }
 
 /**
- * The result shares the bytes of the input.
+ * Validates an input, and returns the form in which it is sent. The result shares its byte arrays with the input.
  *
- * @param idempotencyKey undefined for a query, whose input is not stored, and so is sent as given.
+ * @param idempotencyKey the key of a command, or null. Undefined for a query, whose input is not stored and so is sent
+ * as given.
  */
 function checkedInput(name: string, schema: Schema, input: unknown, idempotencyKey?: string | null): unknown {
   try {
@@ -378,7 +403,7 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
   return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });
 }
 
-/** Reads an option in ms. Like every mistake in a typed call, a malformed text is a CallError. */
+/** Converts a duration option to ms. A malformed text throws a CallError, like every other mistake in a typed call. */
 export function durationOf(name: string, given: Duration): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (durationMs === undefined) {

@@ -3,10 +3,12 @@
 import { AeronError, toError } from '@aeron/base/internal';
 import type { ClientHost } from './call-transport.ts';
 
-/** An election, or a change to another gateway, is over sooner and needs nobody's attention. */
+/**
+ * Shorter outages are not reported. An election or a switch to another gateway takes less time, and needs no attention.
+ */
 const REPORT_AFTER_MS = 2000;
 
-/** The client has lost the cluster, or has it again. The two take turns. */
+/** The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
   | { readonly isConnected: true; readonly outageMs: number };
@@ -14,13 +16,13 @@ export type ConnectionChange =
 /** How a program learns of outages. */
 export interface OutageOptions {
   /**
-   * Called when the client has reached no leader for 2 s, and when it has one again. Without it, the error handler gets
-   * the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints them.
+   * Called when the client has reached no leader for 2 s, and again when it reaches one. Without this callback, the
+   * error handler gets the warnings CLUSTER_UNREACHABLE and CLUSTER_REACHABLE, and by default prints them.
    */
   readonly onConnectionChange?: ((change: ConnectionChange) => void) | undefined;
 }
 
-/** A transport may call `onLost` and `onBack` as often as it likes. */
+/** Reports each outage once. A transport may call `onLost` and `onBack` repeatedly, without causing further reports. */
 export class OutageReport {
   isLost = false;
   readonly #host: ClientHost;
@@ -32,7 +34,10 @@ export class OutageReport {
     this.#listener = onConnectionChange ?? ((change) => host.report(warningOf(change)));
   }
 
-  /** The latest cause is reported, because it tells what is still in the way. */
+  /**
+   * Records that the cluster can't be reached. The report names the latest cause, because that one still prevents a
+   * connection.
+   */
   onLost(cause: Error): void {
     this.isLost = true;
     this.#outage ??= {
@@ -44,7 +49,7 @@ export class OutageReport {
     this.#outage.cause = cause;
   }
 
-  /** Reports the present outage, unless that is done. */
+  /** Reports the current outage, unless it has been reported already. */
   reportNow(): void {
     if (this.#outage?.isReported === false) {
       this.#outage.isReported = true;

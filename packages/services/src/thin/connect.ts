@@ -12,20 +12,23 @@ import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
 import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
 
-/** A gateway that has answered at the last moment still gets this long for the registration. */
+/** The registration gets at least this much time, even if connecting to the gateway has used up the connect timeout. */
 const MIN_REGISTRATION_MS = 5000;
 
 /** The options of a client that connects through a gateway. */
 export interface UrlConnectOptions extends OutageOptions {
   /** The URL of a gateway, with `http`, `https`, `ws` or `wss`. The client tries several in their order. */
   readonly url: string | URL | readonly (string | URL)[];
-  /** Names the caller, if the gateway demands that. Only with a function can the client outlive one token. */
+  /**
+   * The token that identifies the caller, if the gateway requires one. Pass a function if the client must keep running
+   * after a token expires.
+   */
   readonly token?: TokenSource | undefined;
   /** The time to keep trying while no gateway answers or the cluster elects a leader; default 30 s. */
   readonly connectTimeoutMs?: Duration | undefined;
   /** Ends the wait for the first connection. */
   readonly signal?: AbortSignal | undefined;
-  /** Gets the errors and warnings for which no call waits. By default they are printed. */
+  /** Receives the errors and warnings that belong to no pending call. By default they are printed. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
 }
 

@@ -11,15 +11,24 @@ import {
   MAX_TOKEN_LENGTH,
 } from '../wire/gateway-frames.ts';
 
-/** Silence is counted in ticks. A blocked event loop misses them, so its pause is not blamed on the gateway. */
+/**
+ * The link measures a gateway's silence in ticks of this length. A blocked event loop misses ticks, so its pause does
+ * not count as silence.
+ */
 export const TICK_MS = 2000;
 const PING_AFTER_TICKS = 2;
 const DEAD_AFTER_TICKS = 5;
-/** On a slow network, one long frame looks like silence. So each silent end doubles the limit, up to this. */
+/**
+ * On a slow network, the transfer of one long frame looks like silence. So each time that a connection is closed for
+ * silence, the allowed number of silent ticks doubles, up to this maximum.
+ */
 const MAX_DEAD_AFTER_TICKS = 40;
 const FIRST_BACK_OFF_MS = 50;
 const LONGEST_BACK_OFF_MS = 3000;
-/** A function may return a cached token just as it expires, so it is asked this often. */
+/**
+ * How often the link asks the token function again after a refused token. It tries again because the function may have
+ * returned a cached token just as that expired.
+ */
 const MAX_TOKEN_REFUSALS = 3;
 const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_PAUSE_MS = 250;
@@ -30,12 +39,18 @@ interface FrameSocket {
   readonly url?: string;
   /** The bytes that `send` has taken, and that have not left this process. */
   readonly bufferedLength: number;
-  /** The socket may keep the frame. It must not call its listener before it returns. */
+  /**
+   * Sends a frame. The socket may keep a reference to it. This method must not call the socket's listener
+   * synchronously.
+   */
   send(frame: Uint8Array): void;
   close(): void;
 }
 
-/** Begins to connect. Only `onOpen` may be called before it returns. The listener keeps the frames that it gets. */
+/**
+ * Opens a socket. Of the listener's methods, only `onOpen` may be called before this function returns. The listener
+ * keeps the frames that it receives, so the socket must not reuse them.
+ */
 export type OpenFrameSocket = (listener: {
   onOpen(): void;
   onFrame(frame: Uint8Array): void;
@@ -57,13 +72,17 @@ interface LinkListener {
   onAnswer(frame: Uint8Array): void;
   onReady(ready: Ready): void;
   onAway(cause: Error): void;
-  /** A connection or an attempt has ended. @param code of the gateway's refusal, or TIMEOUT after silence. */
+  /**
+   * Called when a connection, or an attempt to connect, has ended.
+   *
+   * @param code the code of the gateway's refusal, or TIMEOUT if the gateway was silent.
+   */
   onLost(cause: Error, code: string | undefined): void;
-  /** No token helps, so the link has closed itself. */
+  /** Called when the link has closed itself for good, because it can't get a token that is accepted. */
   onRejected(problem: string): void;
 }
 
-/** One connection, from the wait for its token on. */
+/** The state of one connection, starting with the wait for its token. */
 interface Attempt {
   socket?: FrameSocket;
   isOpen: boolean;
@@ -92,7 +111,7 @@ export class GatewayLink {
     return this.#attempt?.socket;
   }
 
-  /** Whose answer the present attempt waits for. */
+  /** Names what the current attempt is waiting for, for error messages: the token function or the gateway. */
   get awaitedName(): string {
     return this.socket === undefined ? 'the function for the token' : this.#name;
   }
@@ -130,7 +149,8 @@ export class GatewayLink {
     if (attempt === undefined) {
       return;
     }
-    // Only a connection that lasts ends the back-off. A gateway may also drop each one right after it has begun.
+    // The back-off is reset only when a connection has lasted, because a gateway may drop each connection right after
+    // accepting it.
     if (attempt.wasReady && ++attempt.tickCount > 1) {
       this.#backOffMs = FIRST_BACK_OFF_MS;
     }
@@ -185,7 +205,7 @@ export class GatewayLink {
 
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
-      // The calls that wait would run with the rights of somebody else.
+      // The link must close, or the pending calls would run with the rights of another caller.
       this.#reject(`the new token names another caller: caller=${caller} lastCaller=${this.#caller}`);
       return;
     }
@@ -232,7 +252,8 @@ export class GatewayLink {
   #onLost(cause: Error, code?: string): void {
     const { host } = this.#plan;
     this.close();
-    // From half of the back-off to all of it, so that the clients of a gateway do not all come back at once.
+    // The delay is random, from half the back-off to the full back-off, so that a gateway's clients do not all
+    // reconnect at once.
     const delayMs = Math.ceil(this.#backOffMs * (0.75 + host.randomInt32() / 2 ** 33));
     this.#backOffMs = Math.min(2 * this.#backOffMs, LONGEST_BACK_OFF_MS);
     this.#cancelTimer = host.after(delayMs, () => this.connect());
@@ -240,7 +261,12 @@ export class GatewayLink {
   }
 }
 
-/** The text never has the token, which is a secret. @returns undefined if the value can be sent as a token. */
+/**
+ * Checks a token.
+ *
+ * @returns the problem, or undefined if the value can be sent as a token. The text never contains the token, which is a
+ * secret.
+ */
 export function tokenProblem(token: unknown): string | undefined {
   if (typeof token === 'string' && token.length > 0 && token.length <= MAX_TOKEN_LENGTH) {
     return undefined;
@@ -249,7 +275,9 @@ export function tokenProblem(token: unknown): string | undefined {
   return `a token is a string of 1 to ${MAX_TOKEN_LENGTH} characters: ${found}`;
 }
 
-/** A token from a file ends with a line break, which is removed. */
+/**
+ * Gets the token from its source. The token is trimmed, because one that was read from a file ends with a line break.
+ */
 async function tokenOf(source: TokenSource | undefined): Promise<string | null> {
   if (typeof source !== 'function') {
     return source?.trim() ?? null;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries the requests of a client through a gateway. In each round it sends all that has no answer. See ADR 278. */
+/**
+ * Carries the requests of a client through a gateway. A round is the time in which one session reaches one leader. At
+ * the start of each round, the transport sends all unanswered requests again. See ADR 278.
+ */
 import {
   AeronError,
   type Bytes,
@@ -19,15 +22,21 @@ import { MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { frameOf, MESSAGE_FRAME, QUERY_FRAME } from '../wire/gateway-frames.ts';
 import { GatewayLink, type LinkPlan, type Ready, TICK_MS } from './gateway-link.ts';
 
-/** Further requests wait outside of the socket, where they can still fail as `not-applied`. */
+/**
+ * The socket buffers at most about this many bytes. Further requests wait outside the socket, so that they can still
+ * fail with the outcome `not-applied`.
+ */
 const MAX_BUFFERED_LENGTH = 512 * 1024;
-/** A browser does not tell when its socket has room again. */
+/** How often to check whether a full socket has room again. Browsers have no event for that. */
 const DRAIN_POLL_MS = 4;
-/** After the event loop was blocked, the answers that have arrived get this long before a call times out. */
+/**
+ * After the event loop was blocked, timeouts are delayed by this long, so that answers that have already arrived are
+ * processed first.
+ */
 const CATCH_UP_MS = 50;
 
 interface TransportPlan extends LinkPlan {
-  /** How long to try for the first round. */
+  /** How long to keep trying until a gateway first reaches the leader. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly outages?: OutageReport;
@@ -60,14 +69,14 @@ class GatewayTransport implements CallTransport {
   readonly #timer: DeadlineTimer;
   readonly #outages: OutageReport | undefined;
   readonly #sessionListeners: (() => void)[] = [];
-  /** Defined until the first round. */
+  /** Settles the promise of `open`. Undefined once the first round has begun. */
   #opening: { resolve(): void; reject(reason: unknown): void } | undefined;
   #lastReady: Ready | undefined;
   #isInRound = false;
   #hasSession = false;
   #leaderSeenNs = Number.NEGATIVE_INFINITY;
   #obstacle: Error | undefined;
-  /** Once it is defined, all requests fail with it. */
+  /** Why the transport has ended. Once this is set, all requests fail with this error. */
   #endReason: Error | undefined;
   #nextTickMs: number;
   #isCatchingUp = false;
@@ -218,14 +227,19 @@ class GatewayTransport implements CallTransport {
     this.#opening = undefined;
     this.#requests.send();
     this.#setTimer();
-    // The code of the user comes last, because it may call or close the client.
+    // The user's callbacks run last, because they may call or close the client.
     this.#outages?.onBack();
     if (restoreError !== undefined) {
       this.host.report(restoreError);
     }
   }
 
-  /** @param isSilent whether the gateway has gone silent. Then no query is suspected of having blocked the leader. */
+  /**
+   * Ends the current round.
+   *
+   * @param isSilent whether the gateway has stopped answering. In that case, no pending query is blamed for having
+   * blocked the leader.
+   */
   #endRound(isSilent = false): void {
     if (this.#isInRound) {
       this.#isInRound = false;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Time, randomness and the event loop, from what Node, Bun and browsers all have. */
+/** Implements `ClientHost` (time, randomness and the event loop) with APIs that Node, Bun and browsers all have. */
 import { NS_PER_MS, nodeModule, Turns } from '@aeron/base/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
 /** Timers overflow beyond this. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** All clients of a thread share its event loop. */
+/** All clients of a thread share this object, because they share the thread's event loop. */
 let shared: Omit<ClientHost, 'report'> | undefined;
 
-/** @param report gets the errors and warnings for which no call waits. */
+/** @param report receives the errors and warnings that belong to no pending call. */
 export function portableHost(report: (error: Error) => void): ClientHost {
   shared ??= {
     nowMs: () => performance.now(),
@@ -26,7 +26,7 @@ export function portableHost(report: (error: Error) => void): ClientHost {
 function after(delayMs: number, run: () => void, keepsProcessAlive = false): () => void {
   const timer = setTimeout(run, Math.min(delayMs, LONGEST_TIMER_MS));
   if (!keepsProcessAlive) {
-    timer.unref?.(); // the timer of a browser is a number
+    timer.unref?.(); // in a browser, a timer is a number and has no `unref`
   }
   return () => clearTimeout(timer);
 }
@@ -36,7 +36,8 @@ function soon(run: () => void): void {
     globalThis.setImmediate(run);
     return;
   }
-  // A browser delays a timer by 4 ms, and by up to a minute in a hidden tab. It does not delay a message.
+  // A browser has no `setImmediate`. A MessageChannel is used instead of a timer, because browsers delay timers by 4
+  // ms, and by up to a minute in a hidden tab.
   const { port1, port2 } = new MessageChannel();
   port1.addEventListener('message', () => {
     port1.close();

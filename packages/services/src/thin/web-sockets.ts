@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** WebSockets as the transport needs them: those of `ws` in Node, and the global ones everywhere else. */
+/**
+ * Opens the WebSockets of the gateway transport. Node uses the package `ws`, and all other runtimes use the global
+ * WebSocket.
+ */
 import { AeronError, ConfigurationError } from '@aeron/base/internal';
 import type { WebSocket as NodeWebSocket } from 'ws';
 import { GATEWAY_PROTOCOL } from '../wire/gateway-frames.ts';
 import type { OpenFrameSocket } from './gateway-link.ts';
 
-/** How long a closed socket may take to deliver what it has. A dead gateway must not keep the process alive. */
+/**
+ * How long a closed socket may take to send its buffered data. Then it is terminated, so that a dead gateway can't keep
+ * the process alive.
+ */
 const CLOSE_LINGER_MS = 1000;
 const NORMAL_CLOSURE = 1000;
 
@@ -37,7 +43,7 @@ export function socketUrlOf(given: string | URL): URL {
   return new URL(url.href.replace(/^http/, 'ws'));
 }
 
-/** Each connection goes to the next of the URLs. */
+/** Returns a function that opens WebSockets. Each new connection goes to the next URL in the list. */
 export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocket> {
   const versions = globalThis.process?.versions;
   const isNode = versions?.node !== undefined && !('bun' in versions || 'deno' in versions || 'document' in globalThis);
@@ -45,7 +51,7 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
   let count = 0;
   return (listener) => {
     const { href, origin, pathname } = urls[count++ % urls.length] as URL;
-    const url = origin + pathname; // the query may have a secret for a proxy
+    const url = origin + pathname; // for errors; without the query, which may hold a secret for a proxy
     const { socket, close } = create(href);
     let cause: (Error & { code?: string }) | undefined;
     let problem = 'no connection to the gateway is possible';
@@ -59,7 +65,7 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
       }
     });
     socket.addEventListener('error', ({ error }) => {
-      cause = error; // a browser tells the cause only to its console
+      cause = error; // undefined in a browser, which prints the cause only to its console
     });
     socket.addEventListener('close', ({ code, reason }) => {
       const detail = cause?.message || cause?.code || `closeCode=${code} ${reason}`.trim();
@@ -83,9 +89,12 @@ function standardSocket(url: string): { socket: StandardSocket; close(): void } 
   return { socket, close: () => socket.close(NORMAL_CLOSURE) };
 }
 
-/** Unlike the WebSocket of newer versions of Node, that of `ws` names its errors, and can let the process end. */
+/**
+ * Creates sockets with the package `ws`. Unlike the built-in WebSocket of newer Node versions, they report the cause of
+ * an error, and need not keep the process alive.
+ */
 async function nodeSockets(): Promise<typeof standardSocket> {
-  // A bundler for browsers gets an empty stand-in from `ws`.
+  // In a bundle for browsers, this import gives the empty stub that `ws` provides.
   const { WebSocket } = (await import('./load-ws.cjs')).default;
   return (url) => {
     const socket = new WebSocket(url, GATEWAY_PROTOCOL, { perMessageDeflate: false });

@@ -12,7 +12,7 @@ export interface RemoveOptions extends CallOptions {
   /** This caller becomes the owner of the topics, the consumers and the dead letters, so that none is deleted. */
   readonly heir?: string | undefined;
   /**
-   * Without an heir, deletes also the topics that other callers have used, or that a grant or a list lets them read.
+   * Without an heir, also deletes the topics that other callers have used, or that a grant or an ACL lets them read.
    */
   readonly force?: boolean | undefined;
 }
@@ -21,22 +21,25 @@ export interface RemoveOptions extends CallOptions {
 export interface DamagedPart extends DamagedMessages {
   /** Its length in the file. */
   readonly bytes: number;
-  /** Whether the search for a copy has not ended, or has not reached all members. */
+  /**
+   * True if another member may still have a good copy: the search for one is still running, or has not reached all
+   * members.
+   */
   readonly mayHaveCopy: boolean;
   /** What is wrong, and what the other members have answered. */
   readonly problem: string;
 }
 
 /**
- * The calls of an operator. They need the key of a member, or the permission `admin` of the service. A change holds on
- * all members at once, also for loops that run. Each call rejects with a `CallError`.
+ * The calls of an operator. They need the key of a member, or the service's permission `admin`. A change takes effect
+ * on all members at once, even for loops that are already running. A call that fails rejects with a `CallError`.
  */
 export interface AdminCalls {
   /**
-   * Gives rights in addition to those that the caller has: `grant('mailer', ['read', 'consume'], 'trips')`.
+   * Gives a caller additional rights on topics: `grant('mailer', ['read', 'consume'], 'trips')`.
    *
    * @param caller the name of a key or a principal, or `*` for all of them.
-   * @param topics a name, the start of names followed by `*`, or `*` alone. The topics need not exist.
+   * @param topics a topic name, a name prefix followed by `*`, or `*` alone. The topics need not exist.
    */
   grant(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
   /**
@@ -47,13 +50,14 @@ export interface AdminCalls {
   revoke(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
   /** All grants, in the order of their callers. */
   grants(options?: CallOptions): Promise<Grant[]>;
-  /** What each named caller holds, in the order of the names. */
+  /** Lists the topics, consumers and storage of each named caller, sorted by name. */
   callers(options?: CallOptions): Promise<CallerInfo[]>;
   /**
-   * Deletes all that a caller holds: its topics with their messages, its consumers and dead letters, its grants, its
-   * entries in ACLs, its idempotency keys and its stored answers. Revoke its key first. It can be repeated.
+   * Deletes everything that belongs to a caller: its topics with their messages, its consumers and dead letters, its
+   * grants, its entries in ACLs, its idempotency keys and its stored answers. Revoke the caller's security key first.
+   * It is safe to repeat this call.
    *
-   * @throws CallError INVALID_INPUT if others use one of its topics, unless `heir` or `force` is given.
+   * @throws CallError INVALID_INPUT if other callers use one of its topics, unless `heir` or `force` is given.
    */
   removeCaller(caller: string, options?: RemoveOptions): Promise<Removed>;
   /**
@@ -64,9 +68,10 @@ export interface AdminCalls {
    */
   verify(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
   /**
-   * Verifies a topic, and gives up for good what is still damaged. Readers and consumers then pass over those messages.
+   * Verifies a topic, and permanently gives up the messages that are still damaged. Readers and consumers then skip
+   * those messages.
    *
-   * @returns what it has given up.
+   * @returns the parts that were given up.
    * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<DamagedPart[]>;
@@ -76,9 +81,10 @@ export interface AdminCalls {
    */
   inspect(topic: string, consumer: string, options?: CallOptions): Promise<Inspection>;
   /**
-   * Ends the wait of one message for its retry or its time. Without an offset, it ends all waits for retries.
+   * Makes the message at `offset` due now, if it waits for a retry or for its scheduled time. Without an offset, all
+   * messages that wait for a retry become due.
    *
-   * @returns the number of messages.
+   * @returns the number of messages that became due.
    */
   retryNow(
     topic: string,
@@ -86,8 +92,8 @@ export interface AdminCalls {
     options?: CallOptions & { readonly offset?: number | undefined; readonly isSentBack?: boolean | undefined },
   ): Promise<number>;
   /**
-   * Lets a consumer go on without a message, which does not become a dead letter. A single consumer can skip only its
-   * next one.
+   * Makes a consumer skip a message, which does not become a dead letter. A single consumer (one that uses `consume`)
+   * can skip only its next message.
    *
    * @throws CallError INVALID_INPUT if the message is done, or waits for an earlier one.
    */
@@ -97,7 +103,11 @@ export interface AdminCalls {
     offset: number,
     options?: CallOptions & { readonly isSentBack?: boolean | undefined },
   ): Promise<void>;
-  /** Gives the messages of an instance to others. Its loop fails with FENCED. @param instance an id of `inspect`. */
+  /**
+   * Gives the messages of one instance of a consumer to other instances. The evicted instance's loop fails with FENCED.
+   *
+   * @param instance the instance's id, as `inspect` shows it.
+   */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**
    * Keeps the feature level from rising, so that the members can go back to their last release after an upgrade. With
@@ -111,7 +121,7 @@ export interface AdminCalls {
 async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
   const found: Damage[] = [];
   let step = await link.query('aeron.verify', { topic, offset: null }, options);
-  // A topic that keeps growing must not keep this from ending.
+  // The verification stops at the topic's current end, so that it finishes even if the topic keeps growing.
   const { endOffset } = step;
   while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);

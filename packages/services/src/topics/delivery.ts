@@ -15,22 +15,25 @@ import {
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, timeMsOf } from './topic-link.ts';
 
-/** A long message must leave room for its causes. */
+/** Each error message in a chain of causes is cut to this length, so that a long one leaves room for the others. */
 const MAX_CAUSE_LENGTH = 300;
 const MAX_CAUSE_COUNT = 6;
 
-/** The options of a handler's `publish`. It needs no `id`, because it takes effect once. */
+/**
+ * The options of a handler's `publish`. There is no `id` for removing duplicates, because the message is stored only
+ * once anyway.
+ */
 export type OutputOptions = Omit<MessageOptions, 'id'>;
 
 /** What a worker's message has besides its contents. */
 export interface Delivered {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
-  /** Why it comes again; undefined if it comes for the first time. */
+  /** Why the message is delivered again. Undefined for its first delivery. */
   readonly repeatReason: RepeatReason | undefined;
   /**
-   * Fires when the deadline passes, or when the worker can't be sure to hold the message any more. From then on,
-   * another worker can get the message and its key.
+   * Fires when the deadline passes, or when the worker can no longer be sure that its lease is valid. From then on,
+   * another worker may get this message and later messages with the same key.
    */
   readonly signal: AbortSignal;
   /**
@@ -40,20 +43,20 @@ export interface Delivered {
    */
   extend(duration?: Duration): Promise<void>;
   /**
-   * Makes this delivery fail when the handler ends, and chooses the next one: `return message.retry('30s')`. It counts
-   * towards `maxDeliveries`.
+   * Makes this delivery fail when the handler ends, and chooses when the message is delivered again:
+   * `return message.retry('30s')`. The failure counts towards `maxDeliveries`.
    *
-   * @param when a wait or a time, which `maxBackoff` does not limit. Default: the back-off.
-   * @param error is reported, and stays with a dead letter.
+   * @param when a delay or a time. `maxBackoff` does not limit it. Default: the usual back-off.
+   * @param error the error to report. If the message becomes a dead letter, the error is stored with it.
    */
   retry(when?: Duration | Date, error?: unknown): void;
   /** Makes the message a dead letter when the handler ends, without further attempts: `return message.fail(error)`. */
   fail(error: unknown): void;
   /**
-   * Publishes a message in the same step in which this one is done. So it is stored once, however often the handler
-   * runs, and not at all if the handler fails.
+   * Publishes a message atomically with marking this message as done. So the new message is stored once, however often
+   * the handler runs, and not at all if the handler fails.
    *
-   * @param topic one that the same client has opened.
+   * @param topic a topic that the same client has opened.
    * @throws CallError INVALID_INPUT.
    */
   publish<Input>(topic: { publish(value: Input): unknown }, value: NoInfer<Input>, options?: OutputOptions): void;
@@ -92,17 +95,20 @@ export class Holding {
   readonly id: number;
   readonly offset: number;
   readonly timeMs: number;
-  /** The position of its record; -1 for an event that the caller may not see. */
+  /** The position of the message's record in `batch.records`. It is -1 for an event that the caller may not see. */
   readonly start: number;
   /** The handler of an `overdue` message still runs, but the worker has given the message up. */
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
   repeat: Repeat | undefined;
-  /** The next message of its key. It is queued when this one is done. */
+  /** The next message with the same key. It is queued when this message is done. */
   follower: Holding | undefined;
-  /** Whether the message before it has been reported by a take, or still has to be. */
+  /**
+   * True if the previous message with the same key was done without publishing anything. Its result then travels in a
+   * take, which must be sent before this message's own result.
+   */
   followsPlainDone = false;
   deadlineMs = 0;
-  /** The end of its lease, unless a take has renewed that. */
+  /** The time until which the message's lease is known to last. A later take may have renewed the lease beyond that. */
   coveredMs: number;
   /** What the handler has chosen with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
@@ -120,7 +126,7 @@ export class Holding {
     this.coveredMs = batch.endMs;
   }
 
-  /** It is made on demand, because few handlers ask for it. */
+  /** The controller of the handler's `signal`. It is created on demand, because few handlers use the signal. */
   get abort(): AbortController {
     this.#abort ??= new AbortController();
     return this.#abort;
@@ -135,7 +141,10 @@ export class Holding {
   }
 }
 
-/** The functions are made on demand, so that a handler can destructure them, and the others do not pay for that. */
+/**
+ * Implements the functions of a worker's message. Each is a getter that creates a bound function on demand. So a
+ * handler can destructure them, and a handler that does not use them pays nothing.
+ */
 export class Delivery implements Delivered {
   readonly deliveryCount: number;
   readonly repeatReason: RepeatReason | undefined;
@@ -195,10 +204,14 @@ export class Delivery implements Delivered {
   }
 }
 
-/** The messages of an error and of its causes. That of `fetch`, for example, says only "fetch failed". */
+/**
+ * Joins the messages of an error and of its causes. The causes matter because an error of `fetch`, for example, says
+ * only "fetch failed".
+ */
 export function errorTextOf(thrown: unknown): string {
   const texts: string[] = [];
-  // The advice in that error is for loops.
+  // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for
+  // workers.
   const isInvalid = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
   let error = isInvalid ? new Error('the message does not fit the schema', { cause: thrown.cause }) : thrown;
   try {
@@ -210,7 +223,7 @@ export function errorTextOf(thrown: unknown): string {
       error = cause ?? errors?.[0];
     } while (error !== undefined && texts.length < MAX_CAUSE_COUNT);
   } catch {
-    texts.push(messageOf(error)); // it has a cycle, or a getter that throws
+    texts.push(messageOf(error)); // the error has a cycle, or a getter that throws
   }
   return texts
     .join('; caused by: ')

@@ -28,7 +28,7 @@ const RAW_VALUE = 'value, which was published as bytes';
 
 /** What every message has besides its contents. */
 export interface MessageInfo {
-  /** Counts the messages of the topic from 0 on, without gaps. */
+  /** The number of the message in its topic. Offsets start at 0 and have no gaps. */
   readonly offset: number;
   /** When the leader has received it, in ms since 1970. It never decreases within a topic. */
   readonly timeMs: number;
@@ -48,11 +48,14 @@ export interface Contents<Value> {
 /** A message as a loop gets it. */
 export type Stored<Body> = MessageInfo &
   Body & {
-    /** The place behind this message. Store it with the effect of the message, to go on there. */
+    /**
+     * The place after this message. Store it together with the effect of the message, so that you can continue from
+     * there.
+     */
     readonly checkpoint: string;
   };
 
-/** What can be sent with a value. */
+/** The options that can be published together with a value. */
 export interface MessageOptions {
   /** Workers get the messages of one key in their order, and one at a time. At most 255 bytes. */
   readonly key?: string | undefined;
@@ -61,15 +64,19 @@ export interface MessageOptions {
   /** At most 16 KiB. Names that begin with `aeron-` are reserved. */
   readonly headers?: MessageHeaders | undefined;
   /**
-   * Workers get the message this long after it was stored. It does not hold up its key meanwhile. `read` and `consume`
-   * get it at once.
+   * Workers get the message this long after it was stored. Until then it does not block later messages with the same
+   * key. `read` and `consume` get the message at once.
    */
   readonly delay?: Duration | undefined;
   /** Like `delay`, for a time by the clock of the cluster. */
   readonly at?: Date | undefined;
 }
 
-/** Makes the message of a record. A worker's has no checkpoint. @throws CallError INVALID_VALUE. */
+/**
+ * Decodes a record into a message. A message for a worker has no checkpoint.
+ *
+ * @throws CallError INVALID_VALUE.
+ */
 export type MessageDecoder = (
   record: DecodedRecord,
   offset: number,
@@ -78,12 +85,16 @@ export type MessageDecoder = (
 ) => MessageInfo;
 
 /**
- * Stands in for a schema in the tool that copies topics. A value that is read is the whole `DecodedRecord`. A value
- * that is published is a row of encoded records, which the cluster checks, and appends all or none.
+ * A special schema for the tool that copies topics. With it, the value of a message that is read is the whole
+ * `DecodedRecord`. A published value is a sequence of encoded records, which the cluster checks and then appends all or
+ * none.
  */
 export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 
-/** Without a schema, a value is its bytes, even if its producer had a schema. */
+/**
+ * Returns the decoder for the messages of a topic. Without a schema, the value is the stored bytes, even if the
+ * producer had a schema.
+ */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return (record, offset, timeMs, checkpoint) => {
     const { key, id, headers, value: bytes, isPacked } = record;
@@ -103,10 +114,16 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
   };
 }
 
-/** The members store no text of their own, or rewording it would change their results (ADR 286). */
+/**
+ * The error text of a dead letter whose worker was lost. The client adds it, because the members store no texts of
+ * their own: rewording a stored text would change their replicated results (ADR 286).
+ */
 const LOST_ERROR = 'its worker has crashed, or was blocked or cut off, while it ran this message';
 
-/** A message may be a dead letter just because it does not fit the schema. That must not end a loop over them. */
+/**
+ * Wraps a decoder for reading dead letters. A message may be a dead letter just because it does not fit the schema, and
+ * that must not end the loop. So such a message gets the property `invalid` instead of throwing.
+ */
 export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {
     const isUnexplained = stored.headers['aeron-reason'] === 'lost' && stored.headers['aeron-error'] === '';
@@ -125,7 +142,7 @@ export function letterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   };
 }
 
-/** The service has checked its events when it emitted them. */
+/** Decodes an event. It needs no validation, because the service checked the event when it was emitted. */
 export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, timeMs, checkpoint) => {
   const { name, data } = unpackedValue(value) as { name: string; data?: unknown };
   return { offset, timeMs, key, headers, name, data, checkpoint };
@@ -140,9 +157,10 @@ function unpackedValue(bytes: Uint8Array): unknown {
 }
 
 /**
- * The record has a copy of the value.
+ * Encodes a value and its options as a record. The record contains a copy of the value.
  *
- * @param isTraced false on the members, whose spans differ.
+ * @param isTraced whether to add the active span as a header. It is false on the members, because each has different
+ * spans but all must produce the same record.
  * @throws CallError INVALID_INPUT.
  */
 export function recordOf(

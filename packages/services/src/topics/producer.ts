@@ -20,8 +20,8 @@ import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**
- * With this many batches on their way, further messages collect in one. An entry costs the members more than 100
- * messages do.
+ * While this many batches are unanswered, further messages collect in one batch. Few large batches are cheaper, because
+ * one log entry costs the members more than 100 messages do.
  */
 const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
@@ -48,7 +48,7 @@ interface Batch {
   /** A topic refuses a batch as a whole, so a message with the wrong encoding must not share one with others. */
   readonly isPacked: boolean;
   attemptCount: number;
-  /** Until when its callers wait, if they wait longer than the default. Otherwise it is 0. */
+  /** The deadline of the batch's callers, if their timeout is longer than the default. Otherwise 0. */
   deadlineMs: number;
 }
 
@@ -57,12 +57,15 @@ export class Producer {
   readonly #topic: string;
   /** The batches that have not been sent, oldest first. */
   #queue: Batch[] = [];
-  /** Those that have to be sent again, under a new client id. */
+  /** The batches that the service has refused, and that must be sent again under a new client id. */
   #refused: Batch[] = [];
   #sentCount = 0;
-  /** All batches on their way have this client id. Otherwise a later one could pass one that the service refuses. */
+  /**
+   * The registration under which all unanswered batches were sent. If they had different client ids, a later batch
+   * could overtake one that the service refuses.
+   */
   #registration: Registration | undefined;
-  /** Whether a microtask or a registration will send. */
+  /** Whether sending is already scheduled, for a microtask or for the end of a registration. */
   #isWaiting = false;
   #onIdle: (() => void) | undefined;
   readonly #drain = (): Promise<void> =>
@@ -114,7 +117,10 @@ export class Producer {
     }
   }
 
-  /** The message keeps its place when its caller stops waiting, so the outcome is unknown. */
+  /**
+   * Adds a timeout and an abort signal to an entry. The message stays in its batch when the caller stops waiting, so
+   * the error has the outcome `unknown`.
+   */
   #limited({ record, resolve, reject }: Entry, signal: AbortSignal | undefined, timeoutMs: number | undefined): Entry {
     const ending =
       <Value>(settle: (value: Value) => void) =>
@@ -181,8 +187,9 @@ export class Producer {
   }
 
   /**
-   * A batch that comes when the turn of the event loop is over waits for the next turn, and so do those behind it. If
-   * that were decided at the time of each call, a later message could be confirmed before an earlier one.
+   * Settles the calls of an answered batch. If the current turn of the event loop has used up its time, this batch and
+   * all later ones wait for the next turn. This is decided per batch and not per call, or else a later message could be
+   * confirmed before an earlier one.
    */
   #onAnswered(settle: () => void): void {
     const goOn = (): void => {
@@ -210,7 +217,8 @@ export class Producer {
     for (const { reject } of batch.entries) {
       reject(error);
     }
-    // The batches that wait would each take as long to fail, or were meant for the incarnation that has ended.
+    // The queued batches fail too. After a timeout, each would take just as long to fail. After a change of
+    // incarnation, they were meant for the incarnation that has ended.
     if (hasCode(error, 'TIMEOUT') || hasCode(error, 'INCARNATION_CHANGED')) {
       this.#failQueue(error);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
- * messages, so a failover can cause neither gaps nor repeats.
+ * The loops that read a topic, either anonymously or as a named consumer. Each read request says up to which place the
+ * loop has all messages, so a failover causes neither gaps nor repeats.
  */
 import { fail, isAeronError } from '@aeron/base/internal';
 import { invalid } from '../session/calls.ts';
@@ -13,13 +13,14 @@ import type { MessageDecoder, MessageInfo } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/** The reads of one loop that are on their way, so that the leader need not wait for the next one. */
+/** How many reads one loop keeps in flight, so that the leader need not wait for the loop's next request. */
 const READS_AHEAD = 3;
-/** Each position that a consumer stores is an entry of the log. */
+/** A consumer stores its position at most this often, because each stored position is an entry in the log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
- * A session outlives its last message by several seconds. So an instance whose name was confirmed this recently still
- * has it. After a longer pause it asks again, before it hands out a message.
+ * How long an instance may assume that it still holds its consumer's name after the cluster confirmed that. This is
+ * safe because a session outlives its last message by several seconds. After a longer pause, the instance asks again
+ * before it yields a message.
  */
 const CONFIRMED_FOR_MS = 1000;
 
@@ -41,27 +42,33 @@ export interface ConsumePlan extends Omit<ReadPlan, 'end'> {
   readonly checkpoint: ((acquired: { readonly epoch: number }) => unknown) | undefined;
 }
 
-/** The wanted messages up to an offset. */
+/** The messages that one read has returned after filtering, and the offset at which the next read begins. */
 interface Fetched {
   readonly messages: MessageInfo[];
   readonly nextOffset: number;
 }
 
-/** The items of a loop: each message by itself, or the messages of one answer together. */
+/**
+ * Splits the messages of one answer into the items that a loop yields: one item per message, or one item with all of
+ * them.
+ */
 export type Portions<Item> = (messages: MessageInfo[]) => readonly Item[];
 
-/** Reads one stretch of a topic. */
+/** Reads consecutive messages of a topic, from a start up to an optional end. */
 export class Cursor {
   readonly #source: Source;
   readonly #plan: Omit<ReadPlan, 'end'>;
   readonly #holder: { readonly consumer: string | null; readonly epoch: number };
   #endOffset = WITHOUT_END;
-  /** Undefined until the first answer. */
+  /** The place after the messages read so far. Undefined until the first answer. */
   #place: Place | undefined;
   #reader: number | undefined;
   #abort = new AbortController();
   #ahead: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
-  /** A value that does not fit the schema ends the loop, after the messages before it. */
+  /**
+   * The error for a value that does not fit the schema. It is thrown after the messages before that value have been
+   * returned.
+   */
   #failure: unknown;
   readonly #onAbort = (): void => this.#abort.abort();
 
@@ -89,7 +96,8 @@ export class Cursor {
     if ((this.#place?.offset ?? -1) >= this.#endOffset) {
       return undefined;
     }
-    // The first read never waits. If it were sent to the next leader, "now" would be later.
+    // The first read never waits for new messages. A waiting read could be sent again to the next leader, where "now"
+    // would mean a later place.
     const result = await (this.#place === undefined
       ? this.#read(this.#plan.from, null)
       : this.#nextResult(this.#place));
@@ -111,7 +119,9 @@ export class Cursor {
   }
 
   /**
-   * A read names the place that the loop had when it was sent. If a new leader has gone by that, the loop asks again.
+   * Returns the result that continues at `place`. A read that was sent ahead names the place that the loop had at that
+   * time, which may be out of date. If a new leader has answered from that old place, the loop discards its reads and
+   * asks again.
    */
   async #nextResult(place: Place): Promise<ReadResult> {
     const { link } = this.#source;
@@ -125,12 +135,14 @@ export class Cursor {
       const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
       try {
         const result = await oldest.result;
-        // A new leader begins at the place of the oldest read. After a restore, other messages can follow that place.
+        // The result must start exactly at the loop's place. A new leader starts at the place in the oldest read, which
+        // may be earlier. After a restore, the same offset may also have a different fingerprint.
         if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
           return result;
         }
       } catch (error) {
-        // After a restore, the service tells by the fingerprint whether it has all that this loop has seen.
+        // A loop without a consumer asks again after a restore. The service can tell from the fingerprint whether it
+        // still has all messages that this loop has seen.
         const isRestored =
           this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
         if (!(isRestored || (hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset))) {
@@ -145,12 +157,14 @@ export class Cursor {
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const input = { topic, from, maxBytes: link.readLength, only: this.#plan.only, reader, ...this.#holder };
-    // An offset alone would be taken on trust in the next incarnation.
+    // A read may go on to another incarnation only if its start can be verified there. An offset without a fingerprint
+    // would be accepted unchecked.
     const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
-      // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
+      // Even the first read counts as a long poll, so that it is sent again to the next leader. Its work is bounded, so
+      // it can't have blocked the previous leader.
       isLongPoll: true,
       outlivesIncarnation: reader === null && isPortable,
     });
@@ -179,7 +193,10 @@ export function decodeRuns({ decode }: Source, { runs }: ReadResult, endOffset: 
   }
 }
 
-/** A loop rejects with the reason of its signal, and ends when its client is closed. */
+/**
+ * Decides how a loop ends after an error. It throws the signal's reason if the signal has fired, returns normally if
+ * the client was closed, and otherwise rethrows the error.
+ */
 function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
   if (!hasCode(error, 'CLOSED')) {
@@ -219,15 +236,19 @@ export async function* read<Item>(
   }
 }
 
-/** The time in which one instance has the name of a consumer. It stores the position in the background. */
+/**
+ * The period in which one instance holds the name of a consumer. It stores the consumer's position in the background.
+ */
 class Tenure {
   readonly epoch: number;
-  /** An earlier instance has done the messages before it, and has reported that late. */
+  /**
+   * An earlier instance has handled the messages before this offset, but reported that only after it had lost the name.
+   */
   lateOffset = 0;
-  /** Whether the body of the loop has a message. */
+  /** Whether the body of the loop is handling a message right now. */
   isHandling = false;
   #onHandled: (() => void) | undefined;
-  /** The messages before it are done. */
+  /** All messages before this offset are done. */
   #offset: number;
   #storedOffset: number;
   /** When the last commit that has succeeded was sent. */
@@ -266,7 +287,7 @@ class Tenure {
       : undefined;
   };
 
-  /** The body of the loop has ended, or has left the loop. */
+  /** Called when the loop's body has finished with a message, or has exited the loop. */
   onHandled(): void {
     this.isHandling = false;
     this.#onHandled?.();
@@ -280,9 +301,10 @@ class Tenure {
   }
 
   /**
-   * Call it before each message.
+   * Checks that this instance still holds the consumer's name. Call it before each message.
    *
-   * @returns what to await, unless the instance is sure to have the name. It rejects with FENCED if another has it.
+   * @returns undefined if the name was confirmed recently. Otherwise a promise to await, which rejects with FENCED if
+   * another instance holds the name.
    */
   confirm(): Promise<void> | undefined {
     if (this.#failure !== undefined) {
@@ -297,13 +319,17 @@ class Tenure {
     return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
   }
 
-  /** Stores the position, and frees the name. If a message is unfinished, only the end of the session frees it. */
+  /**
+   * Stores the position, and releases the consumer's name. If a message is still being handled, the name is released
+   * only when the session ends.
+   */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
     this.#source.link.handlers.delete(this.#untilHandled);
     this.#source.link.beforeClose.delete(this.end);
     this.#ending ??= this.#commit(true).catch((error) => {
-      // The name is no longer ours, or the cluster frees it with the session.
+      // These errors need no report. Either this instance no longer holds the name, or the cluster releases it when the
+      // session ends.
       if (
         !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'INCARNATION_CHANGED', 'CLOSED'].includes(
           error.code,
@@ -327,7 +353,7 @@ class Tenure {
     );
   }
 
-  /** One commit at a time, so that they can't pass each other. */
+  /** Stores the position in the cluster. Commits are sent one at a time, so that they can't overtake each other. */
   #commit(isLast: boolean): Promise<void> {
     const { link, topic } = this.#source;
     const send = async (): Promise<void> => {
@@ -355,7 +381,7 @@ class Tenure {
   }
 }
 
-/** Waits until this instance has the name. */
+/** Waits until this instance holds the consumer's name. */
 async function acquire(
   source: Source,
   consumer: string,
@@ -367,7 +393,8 @@ async function acquire(
     signal?.throwIfAborted();
     checkIncarnation();
     const sentMs = link.nowMs();
-    // The command goes on after the signal, because a name that it gets must be given back.
+    // The signal does not cancel this command. If the command acquires the name after an abort, the name must be
+    // released again.
     const asking = link
       .withStart(topic, from, signal, (start) =>
         link.command(
@@ -415,7 +442,8 @@ async function startOf({ checkpoint, from }: ConsumePlan, acquired: Acquired): P
   const stored = await checkpoint?.({ epoch: acquired.epoch });
   if (stored === undefined || stored === null) {
     const offset = checkpoint === undefined ? acquired.offset : acquired.initialOffset;
-    // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
+    // A new consumer reads from `start` instead of a fixed offset. A full topic may drop its oldest message before the
+    // first read, and that must not count as a missed message.
     return acquired.isNew && from === 'start' ? from : { offset };
   }
   const place = parseCheckpoint(stored);
@@ -462,7 +490,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
           if (link.isClosing) {
             return;
           }
-          // A stored checkpoint is the truth, whatever an earlier instance has believed.
+          // Skip messages that an earlier instance has reported late as done. If the application stores its own
+          // checkpoint, only that checkpoint counts, so nothing is skipped.
           if (offset >= tenure.lateOffset || plan.checkpoint !== undefined) {
             tenure.isHandling = true;
             yield item;
@@ -477,7 +506,8 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       if (!signal?.aborted) {
         checkIncarnation();
       }
-      // Only an instance that an operator has evicted is fenced before it has the name.
+      // After FENCED, the loop waits for the name again. But FENCED before the instance held the name means that an
+      // operator has evicted it, which ends the loop.
       if (!hasCode(error, 'FENCED') || tenure === undefined) {
         return rethrowUnlessClosed(error, signal);
       }

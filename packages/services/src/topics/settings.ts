@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings of a topic as a program gives them, and what opening a topic does with them. See ADR 272. */
+/** Checks the topic settings that a program passes, and applies them when the program opens a topic. See ADR 272. */
 import { AeronError, isName } from '@aeron/base/internal';
 import { type CallOptions, invalid } from '../session/calls.ts';
 import {
@@ -59,7 +59,9 @@ function accessOf(access: TopicAccess): TopicAccess {
   return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
 }
 
-/** The wanted settings that the topic does not have, each with a text that shows both values. */
+/**
+ * Returns the wanted settings whose values differ from the topic's, by name. Each has a text that shows both values.
+ */
 export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): Map<string, string> {
   const found = new Map(settingEntriesOf(info));
   const differences = new Map<string, string>();
@@ -72,7 +74,10 @@ export function differencesOf(info: TopicInfo, wanted: Partial<TopicSettings>): 
   return differences;
 }
 
-/** Tells the cluster what this program wants, if that can change anything. What it does not take is a warning. */
+/**
+ * Sends this program's settings to the cluster, unless they can't change anything. If the topic still has other
+ * settings afterwards, the client reports a warning.
+ */
 export async function declare(
   link: TopicLink,
   { info: before, setBy }: OpenedTopic,
@@ -91,7 +96,7 @@ export async function declare(
   }
   const differences = differencesOf(info, settings);
   if (info.encoding === null || info.encoding === 'any') {
-    differences.delete('encoding'); // the topic takes the messages of this program
+    differences.delete('encoding'); // no conflict: the topic accepts this program's messages
   }
   if (differences.size > 0) {
     const details = `topic=${topic} ${[...differences.values()].join(' ')}`;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sink runs a command for each message of a topic. Each command carries the step of its consumer, which the members
- * take in the same entry. So this side keeps nothing that matters: whenever it is unsure, it takes the name anew, which
- * fences the commands that are still on their way, and tells it where to go on. See ADR 274.
+ * A sink runs a command for each message of a topic. Each command carries a step, with which the members advance the
+ * consumer in the same log entry. So the client holds no important state. Whenever it is unsure, it acquires the
+ * consumer's name again. That fences the commands that are still in flight, and tells the client where to continue. See
+ * ADR 274.
  */
 import { AeronError, fail } from '@aeron/base/internal';
 import type { Schema } from '../definition/shape.ts';
@@ -15,15 +16,21 @@ import { Cursor, type Source, untilAborted } from './reading.ts';
 import { hasCode, type Position } from './topic-link.ts';
 
 const PATIENT = { timeoutMs: Number.POSITIVE_INFINITY };
-/** The commands that are on their way. All behind one that fails are in vain, so a sink starts with one. */
+/**
+ * The maximum number of commands in flight. If one command fails, all later ones are wasted, so a sink starts with one
+ * and doubles the number.
+ */
 const MAX_WINDOW_COUNT = 512;
 const MIN_WAIT_MS = 100;
 const MAX_WAIT_MS = 10_000;
-/** These are a part of normal operation. */
+/** These errors are part of normal operation, so the sink tries again without a warning. */
 const PASSING_CODES = ['FENCED', 'OUT_OF_ORDER'];
-/** These say nothing against the message, so the sink warns, and tries again. */
+/** These errors are not caused by the message, so the sink warns and tries again. */
 const WAITING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_FORGOTTEN'];
-/** After these, the name is no longer ours, or the cluster frees it with the session. */
+/**
+ * Errors that need no report when the sink releases the consumer's name. Either the sink no longer holds the name, or
+ * the cluster releases it when the session ends.
+ */
 const RELEASED_CODES = [
   ...PASSING_CODES,
   ...WAITING_CODES,
@@ -36,14 +43,17 @@ const RELEASED_CODES = [
 
 /** The options of `sink`. */
 export interface SinkOptions<Value> {
-  /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
+  /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
   /**
    * Called when the command has ended with `fail`, or with NOT_UNIQUE. The message is done all the same, so a crash
    * can lose this call. By default, the client's `errorHandler` gets a warning.
    */
   readonly onRefused?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
-  /** Stops the sink. It resolves when the commands on their way have ended, and another instance can take over. */
+  /**
+   * Stops the sink. The promise of `sink` resolves when the commands in flight have ended, and another instance can
+   * take over.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -101,9 +111,9 @@ class Sink {
   readonly #plan: SinkPlan & { readonly signal: AbortSignal };
   readonly #named: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
-  /** It is 0 while the sink makes progress. */
+  /** The delay before the next retry. It is 0 while the sink makes progress. */
   #waitMs = 0;
-  /** The code that it has warned of since it last made progress. */
+  /** The error code about which the sink has already warned since it last made progress. */
   #warnedCode: string | undefined;
 
   constructor(source: Source, target: Target, plan: SinkPlan & { readonly signal: AbortSignal }) {
@@ -130,7 +140,10 @@ class Sink {
     }
   }
 
-  /** Waits for the name, or sends commands for as long as all goes well. */
+  /**
+   * Tries to acquire the consumer's name. If another instance holds it, this waits until it is free. Otherwise it sends
+   * commands until an error occurs.
+   */
   async #serve(): Promise<void> {
     const { link, topic } = this.#source;
     const { consumer, from, signal } = this.#plan;
@@ -141,11 +154,13 @@ class Sink {
         .query('aeron.await', { ...this.#named, reader }, { ...PATIENT, signal, isLongPoll: true })
         .finally(() => link.stop(reader));
     }
-    // A restored cluster can know this epoch, and have other messages at the offsets that this instance has read.
+    // The epoch does not protect against a restore. A restored cluster may have the same epoch, but other messages at
+    // the offsets that this instance has read.
     const checkIncarnation = link.watchIncarnation(topic, consumer);
     const { epoch, isNew } = acquired;
     let { offset } = acquired;
-    // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
+    // A new consumer reads from `start` instead of a fixed offset. A full topic may drop its oldest message before the
+    // first read, and that must not count as a missed message.
     const start = isNew && from === 'start' ? from : { offset };
     const cursor = new Cursor(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
@@ -156,7 +171,7 @@ class Sink {
           checkIncarnation();
           offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
         }
-        // An operator has given up the messages in between.
+        // The read has skipped damaged messages that an operator has given up. Move the consumer past them.
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
@@ -168,7 +183,12 @@ class Sink {
     }
   }
 
-  /** @returns the offset behind the messages. @throws the error of the first one that is not done. */
+  /**
+   * Sends one command for each message.
+   *
+   * @returns the offset after the messages.
+   * @throws the error of the first message that is not done.
+   */
   async #send(messages: readonly Message[], epoch: number, firstOffset: number): Promise<number> {
     const { link } = this.#source;
     const { name, schema } = this.#target;
@@ -192,13 +212,17 @@ class Sink {
     return to;
   }
 
-  /** @throws unless the message is done. */
+  /**
+   * Handles the failure of a message's command. If the service has refused the command, the message counts as done.
+   *
+   * @throws for every other error, because the message is then not done.
+   */
   async #onError(error: CallError, message: Message): Promise<void> {
     const { topic, consumer } = this.#named;
     const { code, outcome } = error;
     const { offset } = message;
     const details = `topic=${topic} consumer=${consumer} offset=${offset}: ${messageOf(error)}`;
-    // An error with a cause is one of the connection.
+    // An error that has a cause comes from the connection, not from the command.
     if ([...PASSING_CODES, ...WAITING_CODES].includes(code) || error.cause !== undefined) {
       throw error;
     }
@@ -212,7 +236,8 @@ class Sink {
     try {
       await onRefused(error, message);
     } catch (cause) {
-      // It must not pass for an error of the sink's own calls, after which the sink would go on.
+      // The error is wrapped, so that it is not mistaken for an error of the sink's own calls, after which the sink
+      // would continue.
       throw new AeronError('CLUSTER', `onRefused has thrown: offset=${offset}: ${messageOf(cause)}`, { cause });
     }
   }
@@ -230,7 +255,7 @@ class Sink {
     if (WAITING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
       const details = `topic=${topic} consumer=${consumer} code=${error.code}`;
-      // The advice in the text of that error is for loops that end.
+      // The message of INCARNATION_CHANGED is replaced, because its advice is for loops that end, and a sink continues.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#warn(`the sink was interrupted, and tries again from the cluster's position: ${details}: ${reason}`, error);
     }
@@ -247,7 +272,10 @@ class Sink {
     return link.command('aeron.acquire', { ...this.#named, ...link.origin, from, instance: this.#instance }, PATIENT);
   }
 
-  /** Freeing the name stores an offset. Only a new epoch makes sure that no command moves the consumer after that. */
+  /**
+   * Releases the consumer's name, which also stores an offset. The sink first acquires a new epoch, so that no command
+   * that is still in flight can move the consumer afterwards.
+   */
   async #release(): Promise<void> {
     const acquired = await this.#acquire(null);
     if (acquired !== null) {

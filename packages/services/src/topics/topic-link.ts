@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does.
+ * The state that all topics of one client share: the calls to the cluster, the clock, and the work that must finish
+ * before the client closes.
  */
 import {
   AeronError,
@@ -35,27 +36,34 @@ import {
 import { type InstanceOrigin, MAX_HOST_LENGTH } from '../wire/work-values.ts';
 
 /**
- * How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and
- * results.
+ * When a client, a loop or a worker ends, it waits this long for the cluster to confirm its published messages,
+ * positions and results.
  */
 const LINGER_MS = 5000;
 const DEFAULT_GRACE_MS = 5000;
 const FULL_DISK_WAIT_MS = 1000;
-/** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
+/**
+ * The loops of one client share this budget for the bytes that they request. It bounds the memory that the leader may
+ * need for the client's reads.
+ */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 const BATCHES_PER_PUBLISH = 4;
 /** What a publish needs besides its records: the fields of the command, and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
-/** A member gets a damaged batch from another within a few of these. It ends its attempt after some seconds. */
+/**
+ * How long to wait before asking again for messages that are being repaired. A member usually fetches a damaged batch
+ * from another member within a few such waits, and gives up after some seconds.
+ */
 const REPAIR_WAIT_MS = 100;
-/** The time may come from a machine whose clock is a little ahead. */
+/** A start time may be this far in the future, because it may come from a machine whose clock is a little ahead. */
 const FUTURE_SLACK_MS = 1000;
 
 /**
- * A place in a topic: its oldest message, its end, the first message at or after a time, an offset, or the `checkpoint`
- * of the message before it. An offset is one of the present incarnation, so store checkpoints instead.
+ * A place in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a time, an
+ * offset, or the `checkpoint` of the previous message. An offset is valid only in the current incarnation of the
+ * cluster, so store checkpoints instead.
  */
 export type Position = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
 
@@ -66,15 +74,22 @@ export class TopicLink {
   /** The bytes of messages that fit one request or answer. */
   readonly batchLength: number;
   readonly origin: InstanceOrigin;
-  /** Each stops a worker or a consumer. @returns what to await if its handlers still run. */
+  /**
+   * Functions that each stop one worker or consumer.
+   *
+   * @returns a promise to await if its handlers are still running.
+   */
   readonly handlers = new Set<() => Promise<unknown> | undefined>();
-  /** Each gives the cluster what it has yet to learn. */
+  /**
+   * Functions to run before the client closes. Each sends messages, positions or results that the cluster does not have
+   * yet.
+   */
   readonly beforeClose = new Set<() => Promise<unknown>>();
   /** The commands of the service, by the functions that the client has for them. */
   readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
   loopCount = 0;
-  /** The cluster frees the names of a session that has ended. */
+  /** When the last session ended. At that point the cluster releases the consumer names that the session held. */
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
   #lastReader = 0;
@@ -94,15 +109,18 @@ export class TopicLink {
   }
 
   /**
-   * Each read costs the leader a round with its followers, so it is long. The leader shortens it if its stream needs
-   * that.
+   * The number of bytes that one read asks for. Reads are large, because each costs the leader a round trip to its
+   * followers. The leader returns less if its stream to the client requires that.
    */
   get readLength(): number {
     const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
-  /** The bytes of records in one publish. An entry costs the members as much as about 100 KiB of its bytes. */
+  /**
+   * The maximum bytes of records in one publish command. Commands are large, because the fixed cost of a log entry is
+   * about that of 100 KiB of data.
+   */
   get publishLength(): number {
     const requestLength = this.#transport.maxRequestBytes();
     return requestLength === undefined
@@ -118,7 +136,9 @@ export class TopicLink {
     return ++this.#lastReader;
   }
 
-  /** Resolves in the next turn of the event loop if this one is over; otherwise it is undefined. */
+  /**
+   * Returns a promise for the next turn of the event loop if the current turn has used up its time, or else undefined.
+   */
   turn(): Promise<void> | undefined {
     return this.host.turns.due();
   }
@@ -136,14 +156,20 @@ export class TopicLink {
     this.report(new AeronError('CLUSTER', text, { category: 'WARN', ...(cause !== undefined && { cause }) }));
   }
 
-  /** The workers of a client share a process. So they try their possible poison messages one at a time. See ADR 269. */
+  /**
+   * Runs the trial of a possible poison message after all earlier trials have ended. The workers of a client share a
+   * process, so after a crash only one message must be to blame. See ADR 269.
+   */
   inTrialTurn(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastTrial.then(run);
     this.#lastTrial = ended.catch(() => undefined); // the caller gets the error, and the next trial still runs
     return ended;
   }
 
-  /** Sends a command that tells of finished work. A full disk only delays it, for as long as it is wanted. */
+  /**
+   * Sends a command that reports finished work. While the cluster's disk is full, the command is repeated for as long
+   * as `isWanted` returns true.
+   */
   async tell<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
@@ -184,7 +210,10 @@ export class TopicLink {
     return resultCodecOf(name).unpack(result);
   }
 
-  /** It waits while the member repairs the messages that the query needs. The member reports that damage. */
+  /**
+   * Sends a built-in query. If the member is repairing messages that the query needs, this waits and asks again. The
+   * client reports nothing, because the member reports the damage itself.
+   */
   async query<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
@@ -206,12 +235,18 @@ export class TopicLink {
     return new Promise((resolve) => this.after(REPAIR_WAIT_MS, resolve));
   }
 
-  /** No command reads a file, so a time or a checkpoint is looked up before. */
+  /**
+   * Resolves a time or a checkpoint to an offset with a query. A command can't do that itself, because commands never
+   * read files.
+   */
   async locate(topic: string, from: Start, options?: AskOptions): Promise<KnownStart> {
     return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
 
-  /** Sends a command that creates a consumer if it is new. Only then does it matter whether the start can be found. */
+  /**
+   * Resolves the start, and then sends a command that creates the consumer if it is new. If the start can't be found,
+   * that is an error only for a new consumer, because an existing one ignores its start.
+   */
   withStart<Result>(
     topic: string,
     from: Start,
@@ -242,7 +277,10 @@ export class TopicLink {
     return resultCodecOf(name).unpack(fields);
   }
 
-  /** Tells the leader to forget a loop. If that fails, the leader has gone, or forgets it with the session. */
+  /**
+   * Tells the leader to forget a loop. A failure is ignored: either the leader is gone, or it forgets the loop when the
+   * session ends.
+   */
   stop(reader: number): void {
     if (!this.isStandby && !this.isClosing) {
       this.query('aeron.stop', { reader }).catch(() => undefined);
@@ -266,11 +304,11 @@ export class TopicLink {
   }
 
   /**
-   * A named consumer is part of an incarnation. After a restore it is back at an older message, which its loop must not
-   * hide.
+   * Watches for a restore while a named consumer runs. A restore moves the consumer back to an older message, and its
+   * loop must not hide that from the application.
    *
-   * @returns a function that throws a CallError INCARNATION_CHANGED if the client has gone to another incarnation
-   * since.
+   * @returns a function that throws a CallError INCARNATION_CHANGED if the client has since connected to another
+   * incarnation.
    */
   watchIncarnation(topic: string, consumer: string): () => void {
     const first = this.#transport.incarnationId();
@@ -287,7 +325,8 @@ export class TopicLink {
   }
 
   /**
-   * Waits for something that only tells the cluster what is done. Without a leader, the program must be able to end.
+   * Waits for `pending`, but for at most `limitMs`. Use it for calls that only report finished work, so that the
+   * program can end even while the cluster has no leader.
    */
   async linger(pending: Promise<unknown>, limitMs = LINGER_MS): Promise<void> {
     let cancel = (): void => undefined;
@@ -321,7 +360,10 @@ export function hasCode(error: unknown, code: string): boolean {
   return error instanceof CallError && error.code === code;
 }
 
-/** A misspelled option must not pass: a topic could lack its limit, or a consumer begin elsewhere. */
+/**
+ * Throws for an unknown option. If a misspelled option were ignored, a topic could lack its limit, or a consumer could
+ * begin at the wrong place.
+ */
 export function refuseUnknown(call: string, options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined) {
@@ -344,7 +386,7 @@ export function boundedMs(name: string, given: Duration, minMs: number): number 
 }
 
 export function timeMsOf(name: string, given: Date): number {
-  // Not `instanceof`: a test runner has more than one Date.
+  // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
   if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
     throw invalid(`expected a Date in the 200 years from 1970 on: ${name}=${String(given)}`);
@@ -371,7 +413,7 @@ export function startOf({ host }: TopicLink, name: string, given: Position): Sta
   if (given === 'start' || given === 'now') {
     return given as Start;
   }
-  // Not `instanceof`: a test runner has more than one Date.
+  // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
   const timeMs = (given as Date | undefined)?.getTime?.();
   if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
     throw invalid(`a place can't be in the future: ${name}=${(given as Date).toISOString()}`);

@@ -16,13 +16,22 @@ export interface TopicSettingsOptions {
   readonly maxAge?: Duration | null | undefined;
   /** Beyond this size, the oldest eighth of the topic is deleted. At least 1 MiB. Default: no limit. */
   readonly maxBytes?: Size | null | undefined;
-  /** Keeps the messages that a named consumer lacks, whatever their age. At `maxBytes`, publishing then fails. */
+  /**
+   * Keeps messages until every named consumer has handled them, whatever their age. Publishing then fails at
+   * `maxBytes`.
+   */
   readonly keepUnread?: boolean | undefined;
-  /** How long an id is sure to remove duplicates; default 2 minutes. */
+  /** The minimum time for which the topic remembers a message's `id`, to drop duplicates; default 2 minutes. */
   readonly duplicateWindow?: Duration | undefined;
-  /** The topic refuses other messages, which its readers could not decode. Default: that of the first message. */
+  /**
+   * The kind of messages that the topic accepts. It refuses others, because its readers could not decode them. Default:
+   * the encoding of the first message.
+   */
   readonly encoding?: TopicEncoding | undefined;
-  /** Who may do what. A list that is left out stays as it is, and null removes one. */
+  /**
+   * The topic's ACLs, which list the callers that have each right. An ACL that is left out stays as it is, and null
+   * removes it.
+   */
   readonly access?: TopicAccess | undefined;
 }
 
@@ -35,14 +44,17 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
    * The topic stores the output of the schema.
    */
   readonly schema?: S;
-  /** As for `configure`. With a schema, the default is `values`. Null leaves it to others. */
+  /**
+   * The topic's encoding, as for `configure`. With a schema, the default is `values`. With null, this client does not
+   * set the encoding.
+   */
   readonly encoding?: TopicEncoding | null | undefined;
   /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
   /**
-   * The caller that must own the topic. An owner can read all messages and change the ACLs. So without this
-   * option, the topic of another client is refused if you pass `access`, or if that client has only taken a name that
-   * you would have created.
+   * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
+   * Without this option, a topic that another client owns is refused in two cases: if you pass `access`, or if that
+   * client was merely the first to use a name that you would have created.
    */
   readonly owner?: string | undefined;
 }
@@ -54,7 +66,7 @@ export interface PublishOptions extends MessageOptions, CallOptions {}
 export interface LoopOptions<Name = never> {
   /** For the events of a service: only those with these names, at most 64. The others are not sent. */
   readonly only?: readonly Name[] | undefined;
-  /** The loop rejects with its reason when it fires. */
+  /** Stops the loop, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -68,12 +80,15 @@ export interface ReadOptions<Name = never> extends LoopOptions<Name> {
 
 /** The options of `consume`. */
 export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
-  /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
+  /** Where a new consumer begins; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
   /**
-   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. It
-   * is called each time that this instance gets the name, and takes the place of the cluster's position. A later
-   * instance has a higher `epoch`. Store it here, and check it in each transaction, to shut out the one before.
+   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
+   * function is called each time that this instance acquires the consumer's name, and its result replaces the position
+   * stored in the cluster.
+   *
+   * A later instance gets a higher `epoch`. To lock out earlier instances, store the epoch in this function, and check
+   * it in each transaction.
    */
   readonly checkpoint?:
     | ((acquired: { readonly epoch: number }) => Promise<string | null | undefined> | string | null | undefined)
@@ -86,30 +101,42 @@ export interface WorkOptions {
   readonly from?: ConsumeOptions['from'];
   /** The handlers that this instance runs at the same time; default 10. */
   readonly concurrency?: number | undefined;
-  /** A handler that has not ended after this time has failed, and frees its place; default 30 s. */
+  /**
+   * A handler that has not ended after this time counts as failed, and no longer counts towards `concurrency`; default
+   * 30 s.
+   */
   readonly deadline?: Duration | undefined;
   /**
-   * A message that has failed this often becomes a dead letter; default 5. This option and the two waits hold for all
-   * workers of the consumer. The last one that has given a value decides.
+   * A message that has failed this often becomes a dead letter; default 5. This option, `backoff` and `maxBackoff`
+   * apply to all workers of the consumer. The last worker that has given a value decides.
    */
   readonly maxDeliveries?: number | undefined;
-  /** The wait after the first failure; default 1 s. It doubles with each further one, and has jitter. */
+  /** The wait after the first failure; default 1 s. It doubles with each further failure, and has jitter. */
   readonly backoff?: Duration | undefined;
   /** The longest wait; default 5 minutes, or 16 times `backoff` if that is more. */
   readonly maxBackoff?: Duration | undefined;
-  /** Called for each failure, and so for each repeat. By default, the client's `errorHandler` gets it. */
+  /**
+   * Called for each failed delivery, and so for each repeat of a message. By default, the client's `errorHandler` gets
+   * the error.
+   */
   readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
-  /** Stops the worker. It takes no more messages, and resolves when its handlers have ended. */
+  /** Stops the worker. The worker takes no more messages, and `work` resolves when the running handlers have ended. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The names of the events among these contents. */
+/** The union of the event names in `Body`. */
 export type NameOf<Body> = Body extends { readonly name: infer Name } ? Name : never;
 
-/** The contents with one of these names. Those of a topic have none. */
+/**
+ * Narrows `Body` to the events with one of these names. The messages of an ordinary topic have no name, and are not
+ * narrowed.
+ */
 export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract<Body, { readonly name: Name }> : Body;
 
-/** Handles a message of a shared consumer. The message is done when it returns, and has failed when it throws. */
+/**
+ * Handles a message of a shared consumer. The message is done if the handler returns, and has failed if the handler
+ * throws.
+ */
 export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unknown;
 
 /**
@@ -138,9 +165,9 @@ export interface ReadableTopic<Body> {
 /** The calls for named consumers. */
 export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
-   * The messages in their order, for the one instance that has the name. Other instances wait, and one of them takes
-   * over when it ends. A message is done when the loop asks for the next one. After a crash, the last ones can come
-   * again.
+   * Yields the messages in their order, to the one instance that holds the consumer's name. Other instances wait, and
+   * one of them takes over when the active instance ends. A message is done when the loop asks for the next one. After
+   * a crash, the last messages can be delivered again.
    */
   consume<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
@@ -152,13 +179,13 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     options?: ConsumeOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
   /**
-   * Shares the messages among all instances with this name. Those with one key are handled in their order, and one at a
-   * time. It resolves when the signal has fired or the client is closed.
+   * Shares the messages among all instances that use this consumer name. Messages with the same key are handled in
+   * their order, and one at a time. The promise resolves when the signal has fired or the client is closed.
    */
   work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
-  /** As without options. */
+  /** Like `work` without options, but with options for concurrency, deadlines and retries. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
-  /** Moves a consumer. Its instances go on there. */
+  /** Moves a consumer to another place in the topic. Its running instances continue from there. */
   resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerPlace>;
   /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
@@ -167,7 +194,11 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
    * `aeron-deliveries`, `aeron-reason` and `aeron-error`.
    */
   deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Bytes> ? Body : DeadLetter<Body>>;
-  /** Gives a shared consumer its dead letters again. No other consumer gets them. @returns their number. */
+  /**
+   * Sends the dead letters of a shared consumer back to that consumer. No other consumer gets them.
+   *
+   * @returns the number of dead letters sent back.
+   */
   redeliver(consumer: string, options?: CallOptions): Promise<number>;
 }
 
@@ -195,8 +226,8 @@ export interface Topic<Output = Bytes, Input = Uint8Array | string>
   extends ConsumableTopic<Contents<Output>>,
     ManagedTopic {
   /**
-   * Appends a message. When the call resolves, the message is on the disks of a majority, once, and behind the earlier
-   * ones of this client. Calls that are made together share a batch.
+   * Appends a message. When the call resolves, the message is on the disks of a majority. It is stored exactly once,
+   * and after the earlier messages of this client. Calls that are made together share a batch.
    *
    * @throws CallError. If its `outcome` is `unknown`, publish the message again with the same `id`.
    */
@@ -220,8 +251,9 @@ export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Deliver
 /** The calls of a client for the topics of a service that has them. */
 export interface TopicCalls {
   /**
-   * Opens a topic, and creates it if it does not exist. A setting applies unless an operator has configured it, or
-   * another program has asked to keep more. Otherwise the client's `errorHandler` gets a warning.
+   * Opens a topic, and creates it if it does not exist. Each setting in the options is applied, unless an operator has
+   * configured that setting, or another program has asked to retain more. If a setting is not applied, the client's
+   * `errorHandler` gets a warning.
    *
    * @throws CallError UNKNOWN_TOPIC; FORBIDDEN.
    */
@@ -233,7 +265,7 @@ export interface TopicCalls {
   topics(options?: CallOptions): Promise<TopicInfo[]>;
 }
 
-/** The calls of a client at a standby for the topics of a service that has them. */
+/** The topic calls of a client that is connected to a standby. */
 export interface StandbyTopicCalls extends Pick<TopicCalls, 'topics'> {
   /** Opens a topic for reading. @throws CallError UNKNOWN_TOPIC; FORBIDDEN. */
   topic<S extends Schema | undefined = undefined>(

@@ -55,7 +55,8 @@ const each = (messages: MessageInfo[]): MessageInfo[] => messages;
 const together = (messages: MessageInfo[]): MessageInfo[][] => (messages.length === 0 ? [] : [messages]);
 
 /**
- * All that can be done with any topic. The public types say which part a user gets, and the service refuses the rest.
+ * Implements all calls for every kind of topic. The public types expose only the calls that fit a topic, and the
+ * service refuses the others.
  */
 class TopicHandle {
   readonly name: string;
@@ -253,7 +254,10 @@ class TopicHandle {
   }
 }
 
-/** A checkpoint that was read at the start of a program is out of date when its instance takes over. */
+/**
+ * Parses the option `from` of a consumer. A checkpoint is refused, because one that was read at the start of the
+ * program is out of date by the time that this instance takes over.
+ */
 function newConsumerStart(link: TopicLink, from: Position = 'start') {
   const start = startOf(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
@@ -263,7 +267,10 @@ function newConsumerStart(link: TopicLink, from: Position = 'start') {
   return start;
 }
 
-/** A program must not send its messages to a stranger who has merely been the first to use the name. */
+/**
+ * Throws FORBIDDEN if the topic has an unexpected owner. Otherwise a program could send its messages to a stranger who
+ * was merely the first to use the topic's name.
+ */
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const expectsOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
@@ -275,9 +282,9 @@ export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, 
   }
 }
 
-/** The members of a client that have to do with topics. */
+/** Creates the properties of a client that give access to topics and events. */
 export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknown>) {
-  // All handles of a topic share a producer, because the order is that of the client's calls.
+  // All handles of a topic share one producer, so that messages keep the order of the client's calls.
   const producers = new Map<string, Producer>();
   const producerOf = (name: string): Producer => {
     const producer = producers.get(name) ?? new Producer(link, name);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The calls of one worker. Its takes report, renew its leases, and leave a credit. They do not wait for each other,
- * because no answer arrives while a handler blocks the event loop. Its messages come by a query. See ADR 268.
+ * The calls of one worker to the cluster. A take is a command that reports results, renews the worker's leases, and
+ * gives a credit, which says how many more messages the worker can accept. A take does not wait for the answer to the
+ * previous one, because no answer arrives while a handler blocks the event loop. The messages themselves arrive through
+ * a query. See ADR 268.
  */
 
 import { BYTES } from '../wire/bytes.ts';
@@ -19,9 +21,12 @@ import type { Holding } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/** A lease outlasts the deadline by this much, so that the worker's own report comes first. */
+/**
+ * A lease lasts this much longer than the deadline, so that the worker can report a missed deadline before the lease
+ * expires.
+ */
 export const LEASE_SLACK_MS = 1000;
-/** Upper bounds for an id in a report, and for any other entry besides its text. */
+/** Upper bounds for encoded lengths in a report: of a message id, and of any other entry without its error text. */
 const ID_LENGTH = 9;
 const ENTRY_LENGTH = 72;
 const MIN_LEASE_LENGTH = 2048;
@@ -35,10 +40,10 @@ export interface Membership {
 }
 
 export interface WorkerListener {
-  /** A take is being sent. @returns its credit. */
+  /** Called when a take is being sent. @returns the credit that the take gives. */
   onTake(): Pick<Credit, 'concurrency' | 'aheadCount' | 'runLength'>;
   onLeased(leased: Leased): void;
-  /** A take was answered. The leases that had not ended last until `endMs`. */
+  /** Called when a take was answered. All leases that had not yet expired now last until `endMs`. */
   onRenewed(endMs: number): void;
   /** A call was answered. */
   onProgress(): void;
@@ -46,18 +51,18 @@ export interface WorkerListener {
 }
 
 interface Extension extends ExtendedMessage {
-  /** Gets the time from which the extension counts; undefined if the message is lost. */
+  /** Receives the time from which the extension counts, or undefined if the worker has lost the message. */
   readonly resolve: (sentMs: number | undefined) => void;
 }
 
 type IdList = { readonly lease: number; readonly ids: number[] }[];
 
 export class WorkerLink {
-  /** The commands that wait for their answers. */
+  /** The number of commands that wait for their answers. */
   pendingCount = 0;
-  /** Whether the cluster needs a take, even without a report. */
+  /** Whether a take must be sent even if there are no results to report. */
   owesTake = false;
-  /** When the leases were last renewed, if that take arrives. */
+  /** When the leases were last renewed, assuming that the last take reaches the cluster. */
   renewedMs = 0;
   /** The duration of the last take. */
   requestMs = 0;
@@ -76,7 +81,10 @@ export class WorkerLink {
   #isOpen = false;
   #received = 0;
   #reader: number | undefined;
-  /** Falls if the leader could not put a whole lease into its answer. */
+  /**
+   * The maximum length of a lease that this worker asks for. It is lowered if a whole lease did not fit into the
+   * leader's answer.
+   */
   #maxBytes = WITHOUT_END;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -98,7 +106,7 @@ export class WorkerLink {
     return this.hasReport || (this.#isOpen && this.owesTake);
   }
 
-  /** Joins, and receives leases until `stop`. */
+  /** Joins the consumer, and then receives leases until `stop` is called. */
   async run(): Promise<void> {
     const { link, topic } = this.#source;
     const { signal } = this.#stopping;
@@ -142,7 +150,7 @@ export class WorkerLink {
     }
   }
 
-  /** The next take gives back a lease that is on its way. */
+  /** Stops receiving leases. If a lease is still in flight to this worker, the next take gives it back. */
   stop(): void {
     if (!this.#stopping.signal.aborted) {
       this.#stopping.abort();
@@ -184,8 +192,8 @@ export class WorkerLink {
   }
 
   /**
-   * Ends a message together with what its handler has published. That is a command of its own, so that its refusal
-   * costs no other message anything.
+   * Marks a message as done, and stores what its handler has published, in one command. The command is separate from
+   * the takes, so that a refusal affects no other message.
    */
   finish({ batch, id, outputs, followsPlainDone }: Holding, onRefused: (error: CallError) => void): void {
     while (followsPlainDone && this.#isOpen && this.#done.length > 0) {
@@ -202,7 +210,7 @@ export class WorkerLink {
     const { link } = this.#source;
     const room = { length: link.batchLength };
     const done = takeIds(this.#done, room);
-    // The message before a failed one must be done first.
+    // Failures are reported only after all done messages, because the cluster must get the results of a key in order.
     const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, room, ({ error }) => 3 * error.length);
     const extended = takeEntries(this.#extended, room, () => 0);
     const sentMs = Math.floor(link.nowMs());
@@ -279,7 +287,7 @@ function addTo(list: IdList, lease: number, id: number): void {
   }
 }
 
-/** Removes the first ids that fit, but at least one. */
+/** Removes and returns as many ids from the front of the list as fit into `room`, but at least one. */
 function takeIds(list: IdList, room: { length: number }): IdList {
   const taken: IdList = [];
   for (let left = MAX_TAKE_COUNT, [first] = list; first !== undefined && left > 0; [first] = list) {

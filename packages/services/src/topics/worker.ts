@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One instance of a shared consumer. It decides when a handler begins, when it is overdue, and when the cluster is
- * told. The cluster decides what follows from that. See ADR 268 and ADR 269.
+ * One instance of a shared consumer. The worker decides when a handler starts, when a handler is overdue, and when
+ * results are reported. The cluster decides what then happens to each message. See ADR 268 and ADR 269.
  */
 
 import { AeronError, type Duration } from '@aeron/base/internal';
@@ -16,19 +16,27 @@ import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/** A worker takes in advance the messages that it will handle during one request, but for no longer than this. */
+/**
+ * A worker prefetches as many messages as it can handle during one request to the cluster, but at most this many ms of
+ * work.
+ */
 const MAX_AHEAD_MS = 20;
-/** A message that no handler has begun is given back after this time, or a quarter of its deadline. */
+/**
+ * A message whose handler has not started is given back after this time, or after a quarter of the deadline if that is
+ * shorter.
+ */
 const MAX_QUEUED_MS = 1000;
 /** A busy worker collects its results for at most this long, whether or not its earlier takes were answered. */
 const REPORT_MS = 20;
 const MAX_PENDING_COUNT = 2;
 /** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
 const BLOCKED_MS = 250;
-/** The weight of the last handler in the estimate of their duration. */
+/** The weight of the latest handler call in the moving average of handler durations. */
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.001;
-/** Nobody else could report the causes of these repeats. */
+/**
+ * The texts for repeats whose cause no earlier worker could report. The worker that gets the repeat reports it instead.
+ */
 const UNREPORTED: Partial<Record<RepeatReason, string>> = {
   lost: 'its worker has crashed, or was blocked or cut off for longer than the deadline',
   order: 'an earlier message of its key had to come again',
@@ -53,22 +61,28 @@ export class Worker implements WorkerListener, DeliveryHost {
   readonly #plan: WorkPlan;
   readonly #calls: WorkerLink;
   readonly #checkIncarnation: () => void;
-  /** The messages from `#next` on can begin. */
+  /** The messages that are ready for their handlers. Entries before the index `#next` have already been taken. */
   #queue: Holding[] = [];
   #next = 0;
-  /** It also counts the followers of other messages. */
+  /**
+   * The number of messages whose handlers have not started, including those that wait behind another message of their
+   * key.
+   */
   #queuedCount = 0;
   readonly #possiblePoisons = new Set<Holding>();
   /** The handlers that have returned a promise, and are not overdue. */
   readonly #running = new Set<Holding>();
-  /** The places that a possible poison message keeps from the other messages. */
+  /**
+   * The number of concurrency slots that are reserved for a possible poison message, and so are closed to other
+   * messages.
+   */
   #reservedCount = 0;
-  /** The conditions for which somebody waits. */
+  /** The conditions that `#until` waits for, each with the function that resolves its promise. */
   readonly #waits = new Map<() => boolean, () => void>();
   #handlerMs = WITHOUT_END;
-  /** A confirmed take has renewed all leases until then. */
+  /** The time until which the last answered take has renewed all leases. */
   #leaseEndMs = 0;
-  /** When the results that have not been sent began to collect. */
+  /** When the worker began to collect the results that it has not yet sent. */
   #collectingMs = 0;
   #isScheduled = false;
   #awaitsTurn = false;
@@ -96,7 +110,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#stop();
       return this.#running.size > 0 || this.#isStarting ? handled : undefined;
     };
-    // A handler that still runs keeps its lease, so nobody takes over before its deadline.
+    // The message of a handler that still runs is not given back. It keeps its lease, so no other worker gets it before
+    // the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
       this.#running.forEach((holding) => void this.#giveUp(holding, 'its client was closed'));
@@ -180,12 +195,12 @@ export class Worker implements WorkerListener, DeliveryHost {
 
   onRenewed(endMs: number): void {
     if (this.#running.size > 0 && this.#source.link.nowMs() >= this.#leaseEndMs) {
-      this.#checkTimes(); // the take may have come too late for them
+      this.#checkTimes(); // the renewal may have come too late for the running handlers
     }
     this.#leaseEndMs = Math.max(this.#leaseEndMs, endMs);
   }
 
-  /** Runs `#step` after the present microtasks, so that what happens together shares a take. */
+  /** Schedules `#step` after the pending microtasks, so that results that arrive together share one take. */
   onProgress(): void {
     if (!this.#isScheduled) {
       this.#isScheduled = true;
@@ -219,7 +234,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#possiblePoisons.forEach((holding) => void this.#calls.giveBack(holding));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
-      this.onProgress(); // a handler that is `async` but does not wait has ended by then
+      this.onProgress(); // by the next step, `async` handlers that never wait have ended
       return;
     }
     const { link } = this.#source;
@@ -253,7 +268,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     } while (this.#calls.hasReport);
   }
 
-  /** @returns whether it has done something. */
+  /** Starts the handlers of queued messages while there is room. @returns whether it has done something. */
   #startMore(): boolean {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#plan;
@@ -264,7 +279,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       if (this.#isStopping) {
         return true;
       }
-      // The next handler may block. Before that, the cluster gets the results so far, and a whole lease.
+      // The next handler may block the event loop. So first send the results that are due, and renew the leases if
+      // needed.
       const isDue = nowMs >= this.#collectingMs + REPORT_MS && calls.hasReport;
       if (isDue || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
         this.#report();
@@ -282,7 +298,8 @@ export class Worker implements WorkerListener, DeliveryHost {
         break;
       }
       const holding = this.#queue[this.#next++] as Holding;
-      // After a failover or a pause of this process, most of a lease can be over.
+      // Give the message back if it was queued for too long, or if little of its lease is left. That can happen after a
+      // failover or a pause of this process.
       if (nowMs >= holding.batch.arrivedMs + this.#maxQueuedMs || holding.coveredMs - nowMs < deadlineMs / 2) {
         this.#giveBack(holding);
       } else {
@@ -338,7 +355,12 @@ export class Worker implements WorkerListener, DeliveryHost {
     return link.nowMs();
   }
 
-  /** Success counts also after the deadline. A failure has been reported by then. @returns the time. */
+  /**
+   * Records the result of a handler. A success counts even after the deadline. A late failure is ignored, because the
+   * missed deadline was already reported as a failure.
+   *
+   * @returns the current time.
+   */
   #end(holding: Holding, startMs: number): number {
     const { choice, follower, outputs } = holding;
     const nowMs = this.#source.link.nowMs();
@@ -370,17 +392,21 @@ export class Worker implements WorkerListener, DeliveryHost {
     if (hasCode(error, 'CLOSED') || hasCode(error, 'INCARNATION_CHANGED') || hasCode(error, 'UNAUTHENTICATED')) {
       throw error;
     }
-    // These two would come at each attempt. All others end when somebody makes room, or corrects the rights.
+    // These two errors would recur at each attempt, so they count as failures of the message. All other errors end when
+    // somebody frees space or corrects the rights.
     const isOwn = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
     this.#fail(holding, isOwn ? 'failed' : 'refused', error, null);
   }
 
-  /** Runs a message that may have ended a process. The cluster learns of that first, so that it can charge it. */
+  /**
+   * Runs a message that may have crashed a worker's process. The cluster is told first, so that it can blame this
+   * message if the worker is lost again.
+   */
   async #try(holding: Holding): Promise<void> {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#plan;
     const isQueued = (): boolean => this.#possiblePoisons.has(holding);
-    // Nothing else runs beside the last attempt, so no other message can make this one a dead letter.
+    // The last attempt runs alone, so that a crash caused by another message can't make this one a dead letter.
     this.#reservedCount = holding.isLast ? WITHOUT_END : 1;
     await this.#until(() => !isQueued() || this.#running.size < (holding.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(holding, deadlineMs, true) : undefined;
@@ -393,7 +419,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         await this.#until(() => holding.state !== 'running');
       }
     }
-    // The next possible poison message may end the process, so this one is reported before.
+    // Report this result now, because the next possible poison message may crash the process.
     this.#reservedCount = 0;
     this.#report();
     this.onProgress();
@@ -446,14 +472,18 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.onProgress();
   }
 
-  /** @returns when the oldest of the other messages that have not begun has arrived. */
+  /**
+   * Gives back the messages that arrived at or before `limitMs` and whose handlers have not started.
+   *
+   * @returns the arrival time of the oldest waiting message that remains.
+   */
   #giveBackOlderThan(limitMs: number): number {
     let oldestMs = WITHOUT_END;
     const keeps = (holding: Holding): boolean => {
       const { arrivedMs } = holding.batch;
       if (arrivedMs <= limitMs) {
         this.#giveBack(holding);
-        this.#handlerMs = WITHOUT_END; // the handlers have become slow
+        this.#handlerMs = WITHOUT_END; // the handlers have become slow, so discard the estimate
         return false;
       }
       oldestMs = Math.min(oldestMs, arrivedMs);
@@ -467,7 +497,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     return oldestMs;
   }
 
-  /** Gives back a message that has not begun, with its followers. */
+  /** Gives back a message whose handler has not started, together with the later messages of its key. */
   #giveBack(first: Holding | undefined): void {
     for (let holding = first; holding !== undefined; holding = holding.follower) {
       this.#queuedCount--;
@@ -482,7 +512,10 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#tell(holding, error, reason, reason !== 'refused' && (next === 'never' || holding.isLast));
   }
 
-  /** That is no failure of the message. The worker that gets it next reports the repeat. */
+  /**
+   * Gives up a running message whose lease is lost. No error is reported here, because the message is not at fault. The
+   * worker that gets it next reports the repeat.
+   */
   #loseLease(holding: Holding): void {
     if (this.#running.has(holding)) {
       this.#giveUp(holding, 'its worker was blocked or cut off');
@@ -490,7 +523,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
   }
 
-  /** Frees the place of a handler that still runs. */
+  /** Gives up a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
   #giveUp(holding: Holding, reason: string): CallError {
     const error = this.#lostError(holding, reason);
     this.#running.delete(holding);
@@ -513,9 +546,11 @@ export class Worker implements WorkerListener, DeliveryHost {
       }
       const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
       const details = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}`;
-      // Some deliveries do not count, such as those whose result was refused.
+      // The limit is shown only if it applies. Some deliveries do not count towards it, such as those whose result was
+      // refused.
       const limit = reason === 'refused' || deliveryCount > batch.maxDeliveries ? '' : `/${batch.maxDeliveries}`;
-      // An error often quotes the answer of a stranger, who must not be able to add lines to a log.
+      // Control characters are removed. An error often quotes the answer of an untrusted server, which must not be able
+      // to add lines to a log.
       const cause = errorTextOf(error).replace(/\p{Cc}+/gu, ' ');
       const text =
         reason in UNREPORTED
@@ -534,7 +569,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     });
   }
 
-  /** The condition is checked after each step. */
+  /** Resolves when the condition holds. The condition is checked after each `#step`. */
   #until(holds: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       this.#waits.set(holds, resolve);
@@ -542,7 +577,10 @@ export class Worker implements WorkerListener, DeliveryHost {
     });
   }
 
-  /** A handler may call this, so the next step gives the messages back. */
+  /**
+   * Begins to stop the worker. The queued messages are given back only in the next step, because a handler may call
+   * this method.
+   */
   #stop(): void {
     this.#isStopping = true;
     this.#calls.stop();

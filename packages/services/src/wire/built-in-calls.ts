@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row for each call that every typed service has. The checks of fields and rights, validation, the full disk, the
- * types of the client and `docs/reference/CALLS.md` all read these rows. See ADR 253.
+ * A table with one row for each call that every typed service has. These rows drive the checks of fields and rights,
+ * validation, the behaviour on a full disk, the client's types and `docs/reference/CALLS.md`. See ADR 253.
  */
 
 import { LOSS, type Verified } from './damage.ts';
@@ -61,7 +61,10 @@ import {
   type TakeResult,
 } from './work-values.ts';
 
-/** What a row can demand of its caller, and who fulfils that. The `Guard` of the cluster has a rule for each. */
+/**
+ * The rights that a built-in call can require, each with a description of the callers that have it. The cluster's
+ * `Guard` has a rule for each.
+ */
 export const NEEDED_RIGHTS = {
   none: 'Every caller that can connect.',
   member: 'A member.',
@@ -78,7 +81,7 @@ export const NEEDED_RIGHTS = {
 
 export type NeededRight = keyof typeof NEEDED_RIGHTS;
 
-/** The fields that a right is about. A row that lacks them does not compile. */
+/** Ties a right to the fields that name its topic or consumer. A row that lacks those fields does not compile. */
 type Subject =
   | { readonly right: 'none' | 'member' | 'admin' }
   | { readonly right: 'consume'; readonly fields: typeof OF_CONSUMER }
@@ -86,19 +89,23 @@ type Subject =
 
 export type CallRow = Subject & {
   /**
-   * Commands and queries have reserved names, and a map of the fields as their input. So they run once, take turns and
-   * are traced as those of a service are. A request is a message of the envelope with the fields in their order.
+   * How the call is sent. A command or query has a reserved name, and its input is a map of the fields. So it is
+   * deduplicated, scheduled and traced like a service's own commands and queries. A request is a separate message type
+   * of the envelope, with the fields in their order.
    */
   readonly kind: 'command' | 'query' | 'request';
   readonly doc: string;
   /** A call must have all of these, and no other. */
   readonly fields: Fields;
   readonly result: ResultCodec<unknown>;
-  /** What the call can make grow, at once or by a later timer. Each command also stores its answer. */
+  /**
+   * The resources whose use the call can increase, at once or through a later timer. In addition, every command stores
+   * its answer.
+   */
   readonly grows: readonly Resource[];
   /**
-   * The price of the call in the units of `maxWork`, besides that of the bytes that it handles. It limits how many
-   * commands one entry of the log runs. Admission also charges each call the time that it has taken.
+   * The fixed cost of the call in the units of `maxWork`, to which the cost of its bytes is added. It limits how many
+   * commands one log entry runs. Admission also charges each call for the time that it has taken.
    */
   readonly work: number;
 };
@@ -137,7 +144,10 @@ const FAILURE = {
   error: textUpTo(MAX_ERROR_LENGTH),
   next: orNull(either(WAIT, oneOf('never'))),
 };
-/** A list may be too long for one answer. It goes on behind the name in `after`, and ends with an empty answer. */
+/**
+ * The fields of a query whose list may be too long for one answer. Each page continues after the name in `after`, and
+ * an empty page ends the list.
+ */
 const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxBytes: COUNT };
 const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
 

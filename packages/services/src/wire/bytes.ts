@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Bytes on every platform. Node's Buffer is used where it exists, because its pool and its texts are much faster. */
+/**
+ * Byte arrays that work on every platform. Node's Buffer is used where it exists, because its buffer pool and its
+ * string conversions are much faster.
+ */
 import type { Bytes } from '@aeron/base/internal';
 
 /** The functions of `Buffer` that this package may use. */
@@ -17,7 +20,7 @@ interface BytesFactory {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** It has the methods of a Buffer that a client calls. */
+/** Replaces Buffer in browsers. It has only those methods of Buffer that a client calls. */
 class BrowserBytes extends Uint8Array {
   override toString(encoding = 'utf8', start?: number, end?: number): string {
     const bytes = this.subarray(start, end);
@@ -68,7 +71,7 @@ export const BROWSER_BYTES: BytesFactory = {
     return joined;
   },
   from(source: string | Uint8Array | ArrayBufferLike, offset?: number, length?: number) {
-    // The constructor copies an array, and views a buffer.
+    // The constructor copies a typed array, but creates a view of an ArrayBuffer.
     const given = typeof source === 'string' ? encoder.encode(source) : source;
     return new BrowserBytes(given as ArrayBuffer, offset, length) as Uint8Array as Bytes;
   },

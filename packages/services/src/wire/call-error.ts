@@ -5,7 +5,7 @@ import type { Failure } from './envelope.ts';
 
 export const LONGEST_MESSAGE = 500;
 
-/** The codes of the layer itself, with their meanings. A service declares its own in `errors`. */
+/** The built-in error codes, with their meanings. A service declares its own codes in `errors`. */
 export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   INVALID_INPUT: 'The schema rejects the input, or it is not plain data.',
   INVALID_MESSAGE: 'The message does not follow the envelope.',
@@ -44,10 +44,13 @@ export const CALL_ERRORS = /* @__PURE__ */ widenTexts({
   SESSION_LOST: 'The service keeps closing the session, for example because the answer is too long for the channel.',
 } as const);
 
-/** A code of the layer itself. */
+/** A built-in error code, as opposed to one that a service declares. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/** Whether the code is the service's own answer to a valid command. A sink is then done with its message. */
+/**
+ * Whether the code means that the service's own logic has refused a valid command. A sink then counts its message as
+ * done.
+ */
 export function isRefusalByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
@@ -74,20 +77,27 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
 }
 
 /**
- * The answer for an error of the layer. Its text differs between versions of Node and of libraries, so nothing may
- * depend on it.
+ * Creates the answer for a built-in error. No logic may depend on the text, which differs between versions of Node and
+ * of libraries.
  */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
 
-/** What the service stores has no text, or rewording one would change its results (ADR 286). */
+/**
+ * Returns the message of a failure, or a standard text for its code. Stored failures have no message, because rewording
+ * a stored text would change the service's replicated results (ADR 286).
+ */
 export function failureText({ code, message }: Failure): string {
   const known = Object.hasOwn(CALL_ERRORS, code) ? CALL_ERRORS[code as CallErrorCode] : undefined;
   return message || (known ?? `the service refuses the call with ${code}`);
 }
 
-/** @param thrown any value, even one that has no text. */
+/**
+ * Returns the message of a thrown value.
+ *
+ * @param thrown any value, even one that can't be converted to a string.
+ */
 export function messageOf(thrown: unknown): string {
   try {
     return String((thrown as Error | undefined)?.message ?? thrown);

@@ -1,17 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages that no member can read, and what an operator gives up of them. See ADR 262. */
+/**
+ * The types and texts for damaged messages, which no member can read, and for the losses that an operator accepts. See
+ * ADR 262.
+ */
 import { COUNT, type Field, mapOf } from './fields.ts';
 
-/** The offsets from `firstOffset` up to `nextOffset`, without that one. It is the `data` of MESSAGES_DAMAGED. */
+/**
+ * A range of damaged messages, from `firstOffset` up to but excluding `nextOffset`. It is the `data` of the error
+ * MESSAGES_DAMAGED.
+ */
 export interface DamagedMessages {
   readonly topic: string;
   readonly firstOffset: number;
   readonly nextOffset: number;
 }
 
-/** A part of one file of a topic, and the messages in it. An index has none. */
+/**
+ * A damaged part of one of a topic's files, and the range of messages in it. The range is empty if the part is an
+ * index.
+ */
 export interface Loss {
-  /** The first offset of the file, and the fingerprint before it, which tells topics of the same name apart. */
+  /**
+   * The offset of the file's first message, and the fingerprint of the place before it. The fingerprint tells topics of
+   * the same name apart.
+   */
   readonly segmentOffset: number;
   readonly segmentFingerprint: number;
   /** The range of bytes in that file. */
@@ -19,12 +31,15 @@ export interface Loss {
   readonly end: number;
   readonly firstOffset: number;
   readonly nextOffset: number;
-  /** That of the place at `nextOffset`. */
+  /** The fingerprint of the place at `nextOffset`. */
   readonly fingerprint: number;
 }
 
 export interface Damage extends Loss {
-  /** Whether the search for a copy has not ended, or has not reached all members. */
+  /**
+   * True if another member may still have a good copy: the search for one is still running, or has not reached all
+   * members.
+   */
   readonly mayHaveCopy: boolean;
   /** Why it was not repaired. */
   readonly problem: string;
@@ -50,7 +65,7 @@ export const LOSS: Field<Loss> = mapOf({
   fingerprint: COUNT,
 });
 
-/** Sorts the parts, and makes one of those that touch each other in a file. */
+/** Sorts the parts, and merges those that touch or overlap in the same file. */
 export function joinedLosses<Part extends Loss>(parts: readonly Part[]): Part[] {
   const joined: Part[] = [];
   for (const part of [...parts].sort((a, b) => a.segmentOffset - b.segmentOffset || a.position - b.position)) {
@@ -68,7 +83,10 @@ export function offsetsText({ firstOffset, nextOffset }: Omit<DamagedMessages, '
   return `offsets=${firstOffset}..${nextOffset - 1}`;
 }
 
-/** The quotes keep a shell from reading `$events` as a variable. */
+/**
+ * Returns the advice for a damaged topic. A name such as `$events` is quoted, so that a shell does not read it as a
+ * variable.
+ */
 export function damageAdvice(topic: string): string {
   const word = topic.startsWith('$') ? `'${topic}'` : topic;
   const repair = 'on the machine of a member: aeron-topics repair BACKUP_DIR --directory MEMBER_DIR';

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-/** MessagePack, with its timestamps for dates, and one extension for bigint. The only file that knows the library. */
+/**
+ * Encodes and decodes MessagePack. Dates use its timestamp type, and bigints use one extension type. This is the only
+ * file that uses the MessagePack library.
+ */
 
 import { skipPackedValues } from '@aeron/base/internal';
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
 import { BYTES } from './bytes.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
-/** Decimal digits in ASCII. A native integer would come back as a number, or make each long number a bigint. */
+/**
+ * The extension type of a bigint, which is encoded as ASCII decimal digits. A native MessagePack integer would not do:
+ * it would be decoded as a number, or else every large number would be decoded as a bigint.
+ */
 const BIGINT_TYPE = 0;
 
 export const NIL = 0xc0;
@@ -15,7 +21,7 @@ const ARRAY_16 = 0xdc;
 const [UINT_8, UINT_16, UINT_32, UINT_64] = [0xcc, 0xcd, 0xce, 0xcf];
 /** The longest header of a list that `PackedWriter` writes. */
 const LIST_HEADER_LENGTH = 3;
-/** The marker of an answer's array, and the longest id. */
+/** The maximum length of the start of an answer, which is the array marker and the id. */
 export const ANSWER_HEADER_LENGTH = 10;
 const WRITER_LENGTH = 64 * 1024;
 
@@ -33,7 +39,10 @@ extensionCodec.register({
 });
 const encoder = new Encoder({ extensionCodec });
 const outcomeEncoder = new Encoder({ extensionCodec });
-/** No cache of keys: for a key that is not valid UTF-8, it would return what this member has decoded earlier. */
+/**
+ * The cache of map keys is off. For a key that is not valid UTF-8, the cache would return whatever this member has
+ * decoded earlier, so members could diverge.
+ */
 const decoder = new Decoder({ extensionCodec, keyDecoder: null });
 const snapshotDecoder = new Decoder({ extensionCodec });
 
@@ -43,7 +52,8 @@ export function encode(value: unknown): Uint8Array {
 }
 
 /**
- * The same with a buffer of its own. Code of the user can run while an outcome is in it, and that may call a client.
+ * Like `encode`, but with a separate buffer. User code can run while an outcome is still in the buffer, and may call a
+ * client, whose `encode` would overwrite a shared buffer.
  */
 export function encodeOutcome(fields: readonly unknown[]): Uint8Array {
   return outcomeEncoder.encodeSharedRef(fields);
@@ -58,25 +68,29 @@ export function decode(bytes: Uint8Array): unknown {
   }
 }
 
-/** The values of a snapshot, which the archive has checked. */
+/** Decodes the values of a snapshot. They need no check, because the archive has already verified the bytes. */
 export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
   return snapshotDecoder.decodeMulti(bytes);
 }
 
 /**
- * Whether the bytes hold all the items that they announce. The library allocates an array before it reads the items.
- * So a short message could use up the memory of all members, again at each replay.
+ * Whether the bytes contain all the items that their headers announce. The library allocates an array before it reads
+ * the items. Without this check, a short message could use up the memory of all members, and do so again at each
+ * replay.
  */
 function isComplete(bytes: Uint8Array): boolean {
   return skipPackedValues(bytes, 0, bytes.length, 1) === bytes.length;
 }
 
-/** Joins values that are encoded already into messages. The result is what `encode` would make of the same values. */
+/**
+ * Builds messages from values that are already encoded. The result is the same as if `encode` had encoded them
+ * together.
+ */
 export class PackedWriter {
   length = 0;
   #bytes = new Uint8Array(WRITER_LENGTH);
 
-  /** Earlier messages become invalid. */
+  /** Empties the writer. Messages that it returned earlier become invalid. */
   clear(): void {
     this.length = 0;
     if (this.#bytes.length > 16 * WRITER_LENGTH) {
@@ -84,7 +98,11 @@ export class PackedWriter {
     }
   }
 
-  /** Leaves room for the header of a list, which must get an item. @returns where its items begin. */
+  /**
+   * Leaves room for the header of a list. At least one item must be added afterwards.
+   *
+   * @returns the position at which the list's items begin.
+   */
   beginList(): number {
     this.length += LIST_HEADER_LENGTH;
     return this.length;
@@ -96,13 +114,17 @@ export class PackedWriter {
     this.length += value.length;
   }
 
-  /** Adds an array that has an id in front of the fields of another. @param fields an array of at most 14 items. */
+  /**
+   * Adds an array that consists of the id, followed by the items of `fields`.
+   *
+   * @param fields an encoded array of at most 14 items.
+   */
   addWithId(id: number | null, fields: Uint8Array): void {
     this.#reserve(ANSWER_HEADER_LENGTH + fields.length);
     const bytes = this.#bytes;
     const start = this.length;
     const count = id === null || id < 2 ** 7 ? 0 : id < 2 ** 8 ? 1 : id < 2 ** 16 ? 2 : id < 2 ** 32 ? 4 : 8;
-    bytes.set(fields, start + 1 + count); // the id replaces their marker
+    bytes.set(fields, start + 1 + count); // the id overwrites the array marker of `fields`
     bytes[start] = (fields[0] as number) + 1;
     bytes[start + 1] =
       count === 0 ? (id ?? NIL) : count === 1 ? UINT_8 : count === 2 ? UINT_16 : count === 4 ? UINT_32 : UINT_64;
@@ -112,7 +134,11 @@ export class PackedWriter {
     this.length += 1 + count + fields.length;
   }
 
-  /** @param count of the items of a list that `beginList` has begun at `start`; undefined for a single value. */
+  /**
+   * Returns the bytes from `start` to `end` as a message, with a list header in front if they are a list.
+   *
+   * @param count the number of items in the list that `beginList` has begun at `start`. Undefined for a single value.
+   */
   message(start: number, end: number, count?: number): Uint8Array {
     const bytes = this.#bytes;
     if (count === undefined) {

@@ -3,9 +3,9 @@
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
  * `docs/reference/SERVICES.md` describes them for other languages.
  *
- * Only this file knows the positions of the fields, apart from that of a call's name in `batch-framing.ts`.
- * All other code has objects with named fields, and converts them here:
- * `decodeX` takes the array, and `xFields` makes it.
+ * Only this file knows the positions of the fields, except that `batch-framing.ts` knows the position of a call's name.
+ * All other code uses objects with named fields, and converts them here: `decodeX` turns an array into an object, and
+ * `xFields` turns the object into an array.
  */
 
 import { isName, skipPackedValues } from '@aeron/base/internal';
@@ -19,13 +19,13 @@ export const PROTOCOL_VERSION = 1;
 export const MAX_VALUE_LENGTH = 500_000;
 /** The longest list of commands or answers. It fits one message at the shortest term length. */
 export const MAX_LIST_LENGTH = 8000;
-/** A longer message is not decoded. The rest is for the fields of a command. */
+/** A longer message is not decoded. The 4096 bytes beyond the longest value are for the other fields of a command. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
-/** No list of `MAX_LIST_LENGTH` bytes has more commands. */
+/** An upper bound for the number of commands in a list of `MAX_LIST_LENGTH` bytes. */
 export const MAX_LIST_COUNT = 1000;
 /**
- * The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may
- * still run.
+ * The `data` of a refusal that was decided before the command reached the log. The service does not remember such a
+ * refusal, so another copy of the command may still run.
  */
 export const NOT_LOGGED = 'not-logged';
 
@@ -53,7 +53,10 @@ export interface HandlerCall {
   readonly input: unknown;
 }
 
-/** The command is the effect of a message, and moves a single consumer past that message. See ADR 274. */
+/**
+ * Marks a command that a sink sends for a message. The command then also moves the sink's consumer past that message.
+ * See ADR 274.
+ */
 export interface SinkStep {
   readonly topic: string;
   readonly consumer: string;
@@ -69,7 +72,7 @@ export interface Command extends HandlerCall {
   readonly secret: number;
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
-  /** It takes the place of the key, because it is another way to run a command once. */
+  /** A sink's step is sent in place of the idempotency key, because it is another way to run a command only once. */
   readonly step?: SinkStep | undefined;
 }
 
@@ -92,11 +95,11 @@ export interface SetLimit {
   readonly type: typeof SET_LIMIT;
   readonly id: number;
   readonly name: string;
-  /** Null takes back the operator's value. */
+  /** Null removes the value that an operator has set. */
   readonly limitBytes: number | null;
 }
 
-/** A member has the code of the version that follows `fromVersion`, or of a higher feature level. */
+/** A member's announcement that it has the code for the version after `fromVersion`, or for a higher feature level. */
 export interface Announcement {
   readonly memberId: number;
   readonly voterIds: readonly number[];
@@ -107,17 +110,22 @@ export interface Announcement {
   readonly featureLevel: number;
 }
 
-/** It has no answer. */
+/** The request that carries an announcement. It gets no answer. */
 export interface Announce {
   readonly type: typeof ANNOUNCE;
   readonly announcement: Announcement;
-  /** Only members know it, because it is in the log and in no answer. */
+  /**
+   * Proves that the sender is a member. Only members know the secret, because it is in the log but never in an answer.
+   */
   readonly secret: string;
 }
 
 export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
-/** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
+/**
+ * The message with which a new cluster begins at the version of its leader's code. The service itself sends it, so no
+ * client can forge it.
+ */
 export interface FirstVersion {
   readonly version: number;
   readonly schemaHash: string;
@@ -159,18 +167,18 @@ export interface ServiceStatus {
   readonly failedVersion: number;
   /** The level of the built-in rules. It rises when all voters run a release that has a higher one. */
   readonly featureLevel: number;
-  /** Whether an operator keeps it from rising, with `admin.holdFeatureLevel`. */
+  /** Whether an operator keeps the feature level from rising, with `admin.holdFeatureLevel`. */
   readonly isFeatureLevelHeld: boolean;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
-  /** The bytes that rows and timers take of `tableMemoryBytes`. */
+  /** The bytes that rows and timers use. They count towards `tableMemoryBytes`. */
   readonly tableMemoryUsedBytes: number;
   /** The limits that are in force, in bytes. */
   readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryBytes`, number>>;
   readonly diskLimits: Readonly<Record<`${'event' | 'topic' | 'deadLetter'}DiskBytes`, number>>;
 }
 
-/** The row of `BUILT_IN_CALLS` for each type of request that has no name in its fields. */
+/** Maps each request type that carries no call name to its row in `BUILT_IN_CALLS`. */
 export const REQUEST_NAMES = {
   [HELLO]: 'hello',
   [STATUS]: 'status',
@@ -247,7 +255,8 @@ export function decodeRequest(message: unknown): Request | undefined {
   }
   switch (message[0]) {
     case COMMAND: {
-      // Unlike an array pattern, this needs no iterator. Each command passes here on each member.
+      // Object destructuring is used because, unlike an array pattern, it needs no iterator. This code runs for every
+      // command on every member.
       const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: once, 6: called, 7: input } = message;
       const idempotencyKey = typeof once === 'string' ? once : null;
       const step = typeof once === 'string' || once === null ? undefined : once;
@@ -303,7 +312,11 @@ export function requestFields(request: Request): RequestFields {
   }
 }
 
-/** The parts of an encoded command in which that field is replaced. @param value in MessagePack. */
+/**
+ * Replaces the field `oldestPendingId` of an encoded command, and returns the parts of the new command.
+ *
+ * @param value the new value, encoded in MessagePack.
+ */
 export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uint8Array[] {
   const start = skipPackedValues(command, 1, command.length, 4); // type, id, clientId and secret
   return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
@@ -318,7 +331,7 @@ export function idOf(message: unknown): number | null {
   return Array.isArray(message) && COUNT.accepts(message[1]) ? message[1] : null;
 }
 
-/** @param fields of a checked request, or from a snapshot. */
+/** @param fields the array of an announcement, from a request that has been checked or from a snapshot. */
 export function decodeAnnouncement(fields: unknown): Announcement {
   const [, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel] =
     fields as AnnouncementFields;
@@ -389,12 +402,15 @@ export function agedOutcomeFields({ ageMs, outcome }: AgedOutcome): unknown[] {
   return [ageMs, ...outcomeFields(outcome)];
 }
 
-/** Commands can come as a list. Then their answers do, too. */
+/** Whether a message is a list of commands or of answers. Commands that arrive as a list are answered with a list. */
 export function isList(message: unknown): message is readonly unknown[] {
   return Array.isArray(message) && Array.isArray(message[0]);
 }
 
-/** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */
+/**
+ * Appends `value` to the fields, unless it is undefined. MessagePack can't encode undefined, so an optional value comes
+ * last, where it can be left out.
+ */
 export function endingWith<const Fields extends unknown[], Value>(
   fields: Fields,
   value: Value | undefined,

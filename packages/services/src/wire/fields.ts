@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of value that the fields of built-in calls have. Each checks what a client has sent, and describes itself.
+ * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
+ * and documentation.
  */
 import { isName, MAX_NAME_LENGTH } from '@aeron/base/internal';
 
@@ -139,7 +140,9 @@ export function fieldProblemOf(fields: Fields, input: unknown): string | undefin
   return undefined;
 }
 
-/** A client chooses the value, so it can be long or deeply nested. */
+/**
+ * Returns a short text for a value in an error message. A client chooses the value, so it may be long or deeply nested.
+ */
 function shown(value: unknown): string {
   return typeof value === 'object' && value !== null
     ? Object.prototype.toString.call(value)

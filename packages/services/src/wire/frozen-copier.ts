@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
- * that loads a snapshot would differ from one that has applied the log.
+ * Makes frozen copies of plain data. It accepts only values that stay the same when they are encoded and decoded.
+ * Otherwise a member that loads a snapshot would differ from a member that has applied the log.
  */
 import { AeronError, fail, fnv1a, mix, mixText, nodeModule } from '@aeron/base/internal';
 
@@ -9,11 +9,17 @@ const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
 const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
-/** The decoder drops a leading byte order mark, and the encoder replaces lone surrogates. */
+/**
+ * Matches strings that the encoding would change: the decoder drops a leading byte order mark, and the encoder replaces
+ * lone surrogates.
+ */
 const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
 const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
-/** Up to this length, a loop hashes faster than a call into zlib, which also moves short bytes out of the heap. */
+/**
+ * Up to this length, hashing in a loop is faster than calling zlib. Such a call would also make V8 move a short byte
+ * array out of the heap.
+ */
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
 /** Added to the hash, so that 0, an empty text and an empty object differ. */
@@ -34,28 +40,37 @@ const HEAP = {
   array: 48,
   item: 8,
   record: 56,
-  /** Between the slot of a name that other rows have too, and a hidden class of its own. */
+  /**
+   * An estimate between two cases. A property whose name other rows have too needs only a slot, and one with a unique
+   * name needs its own hidden class.
+   */
   property: 40,
   bytes: 256,
   date: 112,
 } as const;
 /**
- * V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive.
+ * V8 copies a substring that is shorter than this. It stores a longer substring as a reference, which keeps the whole
+ * original string alive.
  */
 const MIN_SLICE_LENGTH = 13;
-/** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
+/**
+ * V8 stores properties with integer names in an array, unless that would leave a gap of this many unused elements or
+ * more.
+ */
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
 let zlib: typeof import('node:zlib') | undefined;
 
-/** Only members hash. So a client never loads zlib, which a browser lacks. */
+/** Loads zlib at the first use. Only members compute hashes, so a client never loads zlib, which browsers lack. */
 function crc32(data: string | Uint8Array): number {
   zlib ??= nodeModule<typeof import('node:zlib')>('node:zlib') ?? fail('a member needs process.getBuiltinModule');
   return zlib.crc32(data);
 }
 
-/** Not `instanceof`: a test runner has more than one Date. */
+/**
+ * Whether the value is a Date. `instanceof` is avoided, because under a test runner each realm has its own Date class.
+ */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
@@ -68,30 +83,36 @@ function shared(text: string, hash: number): string {
   return sharedTexts[slot] as string;
 }
 
-/** A string with the same characters that refers to no other. */
+/** Returns an equal string that does not keep a larger string alive, as a substring can. */
 function detached(text: string): string {
   return [text.slice(0, 1), text.slice(1)].join('');
 }
 
 /**
- * What a copy is for. Each does only the work that its purpose needs.
- * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes or a date, its outermost
- *   object is not frozen, which tells that it must be copied again for a handler.
- * - `handler`: code of the user gets it, so it is frozen and has its own bytes and dates.
- * - `result`: it has a hash, and is encoded or dropped before other code runs. So it shares the bytes of the original.
- * - `request`: the same without a hash.
+ * What a copy is for. The copier does only the work that the purpose needs.
+ * - `state`: the copy is stored, has a hash, and shares nothing with the original. If it contains bytes or a date, its
+ *   outermost object is left unfrozen. That marks it as a value that must be copied again for a handler.
+ * - `handler`: user code gets the copy, so it is frozen and has its own bytes and dates.
+ * - `result`: the copy has a hash. It is encoded or dropped before other code runs, so it shares the original's bytes.
+ * - `request`: like `result`, but without a hash.
  */
 type Purpose = 'state' | 'handler' | 'result' | 'request';
 
-/** The public fields describe the value that was copied last. */
+/** Copies values for one purpose. The public fields describe the value that was copied last. */
 export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
   /** An estimate of what the copy takes in the heap. It is the same on all members. */
   heapBytes = 0;
-  /** Does not depend on the order of properties. It covers long texts and bytes only if the purpose has a hash. */
+  /**
+   * The hash of the value. It does not depend on the order of properties. It covers long texts and bytes only for the
+   * purposes `state` and `result`.
+   */
   hash = 0;
-  /** Bytes and dates can't be frozen, so whoever hands out such a value must copy it. */
+  /**
+   * Whether the value contains bytes or dates. Those can't be frozen, so such a value must be copied before user code
+   * gets it.
+   */
   isMutable = false;
   #maxLength = 0;
   #what = '';
@@ -122,7 +143,7 @@ export class FrozenCopier {
   }
 
   #value(value: unknown, depth: number): unknown {
-    this.length += HEADER_LENGTH; // `#count`, without a call for each value
+    this.length += HEADER_LENGTH; // `#count`, inlined because this runs for each value
     if (this.length > this.#maxLength) {
       throw this.#tooLong();
     }
@@ -166,7 +187,7 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      // `push` has reserved room for 16 more items.
+      // `slice` drops the room for 16 more items that `push` has reserved, so a stored array wastes no memory.
       return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
@@ -179,7 +200,7 @@ export class FrozenCopier {
       }
       return this.#isPassing ? value : new Uint8Array(value);
     }
-    // Not a comparison with Object.prototype: a test runner has more than one.
+    // A comparison with Object.prototype is not enough, because under a test runner each realm has its own.
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
       if (!isDate(value)) {
@@ -190,7 +211,7 @@ export class FrozenCopier {
     return this.#record(value as Record<string, unknown>, depth);
   }
 
-  /** Always a new one, because the encoder knows only the dates of its own realm. */
+  /** Always creates a new Date, because the encoder recognises only the dates of its own realm. */
   #date(timeMs: number): Date {
     if (Number.isNaN(timeMs)) {
       throw this.#refusal('a Date is invalid');

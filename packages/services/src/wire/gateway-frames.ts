@@ -26,13 +26,22 @@ export const ANSWER_FRAME = 3;
 
 const TEXT = textUpTo(4096);
 
-/** The other frames. A receiver ignores the kinds and the fields that it does not know. */
+/**
+ * The control frames, which carry no message of the envelope. A receiver ignores kinds and fields that it does not
+ * know.
+ */
 const CONTROL_FRAMES = {
-  /** The client's first frame. A later one renews the token, which must name the same caller. */
+  /**
+   * The client's first frame. The client sends it again to renew its token, and the new token must name the same
+   * caller.
+   */
   open: { kind: 16, fields: { token: orNull(textUpTo(MAX_TOKEN_LENGTH)) } },
-  /** The gateway has accepted a token, which lasts this long. Null if the gateway needs none. */
+  /**
+   * The gateway has accepted a token. `expiresInMs` is how long the token stays valid, or null if the gateway needs no
+   * token.
+   */
   accepted: { kind: 17, fields: { caller: TEXT, expiresInMs: orNull(COUNT) } },
-  /** A round has begun. The client answers with `begin`, and then sends again all that has no answer. */
+  /** A round has begun. The client answers with `begin`, and then sends all unanswered requests again. */
   ready: {
     kind: 18,
     fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(TEXT), maxRequestBytes: COUNT },
@@ -42,9 +51,9 @@ const CONTROL_FRAMES = {
   away: { kind: 20, fields: { cause: TEXT } },
   /** The client asks for a sign of life. Browsers have no access to the pings of WebSocket. */
   ping: { kind: 21, fields: {} },
-  /** The gateway also sends it unasked, once a second, while it does not read from the client. */
+  /** The answer to `ping`. While the gateway is not reading from the client, it also sends this frame once a second. */
   pong: { kind: 22, fields: {} },
-  /** The gateway's last frame. `code` is that of a `CallError`. */
+  /** The gateway refuses the client, and sends nothing after this frame. `code` is the code of a `CallError`. */
   refused: { kind: 23, fields: { code: TEXT, message: TEXT } },
 } as const satisfies Record<string, { kind: number; fields: Fields }>;
 

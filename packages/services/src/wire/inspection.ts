@@ -1,26 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What an operator sees of a consumer that does not get on. It has no values of messages. See ADR 275. */
+/**
+ * The details that an operator gets about a consumer that makes no progress. They never include the values of messages.
+ * See ADR 275.
+ */
 
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
 
 /** A loop or a worker that runs under the name of a consumer. */
 export interface InstanceInfo {
-  /** What `evict` takes. */
+  /** The id to pass to `evict`. */
   readonly id: number;
-  /** The instance itself says where it runs. */
+  /** The host on which the instance runs, as the instance itself reports it. */
   readonly host: string;
   readonly pid: number;
   /** The messages that a worker holds. Null for the instance of a single consumer. */
   readonly heldCount: number | null;
 }
 
-/** A message that a consumer has not done. */
+/** A message that a consumer has not finished. */
 export interface WaitingMessage {
   readonly offset: number;
   /** Whether it is a dead letter that was sent back. Then the offset is that of the dead letter. */
   readonly isSentBack: boolean;
-  /** Null, like the key, if the message is deleted or damaged, or if long ones before it have used up the read. */
+  /**
+   * The time of the message. Both the time and the key are null if the message is deleted or damaged, or if long
+   * messages before it have used up the bytes that one inspection may read.
+   */
   readonly timeMs: number | null;
   readonly key: string | null;
   /**
@@ -32,10 +38,10 @@ export interface WaitingMessage {
    * - `dying`: it is about to become a dead letter.
    */
   readonly state: 'ready' | 'held' | 'retry' | 'delayed' | 'behind' | 'dying';
-  /** The attempts that have begun. The cluster does not count those of a single consumer. */
+  /** The number of deliveries that have begun. The cluster does not count the deliveries of a single consumer. */
   readonly deliveryCount: number;
   readonly lastError: string | null;
-  /** Null unless it waits for a time. */
+  /** When the message is due. Null unless it waits for a retry or for its scheduled time. */
   readonly nextAttemptMs: number | null;
   /** The id of the instance that holds it. */
   readonly instance: number | null;
@@ -45,6 +51,9 @@ export interface WaitingMessage {
 export interface Inspection {
   /** At most 100. Those that hold the listed messages come first. */
   readonly instances: readonly InstanceInfo[];
-  /** At most 20: the oldest, where those that are delayed or wait for an earlier one get only the places left. */
+  /**
+   * The oldest unfinished messages, at most 20. Messages that are delayed or wait for an earlier one are listed only if
+   * there is room left.
+   */
   readonly messages: readonly WaitingMessage[];
 }

@@ -14,17 +14,20 @@ import { type Bytes, hashOfKey } from '@aeron/base/internal';
 import { BYTES } from './bytes.ts';
 
 const PREFIX_LENGTH = 8;
-/** It leaves room for the headers of a dead letter within the longest answer. */
+/**
+ * The maximum length of a record. Even with the additional headers of a dead letter, such a record fits into the
+ * longest answer.
+ */
 export const MAX_RECORD_LENGTH = 480 * 1024;
 export const MAX_KEY_LENGTH = 255;
 export const MAX_HEADERS_LENGTH = 16 * 1024;
-/** The cluster sets the headers that begin like this. */
+/** Only the cluster may set headers whose names have this prefix. */
 export const OWN_HEADER_PREFIX = 'aeron-';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
 const PACKED = 2 ** 31;
-/** These are in the highest byte of the first field. */
+/** These flags are bits in the highest byte of a record's first field. */
 const HAS_DELAY = 0x40;
 const HAS_TIME = 0x20;
 const HAS_WAIT = HAS_DELAY | HAS_TIME;
@@ -41,7 +44,9 @@ export interface RecordFields {
   readonly value: Uint8Array;
   /** Whether the value is MessagePack. */
   readonly isPacked: boolean;
-  /** Workers get the message this long after it was stored, or at that time. A record has at most one of the two. */
+  /**
+   * Workers get the message `delayMs` after it was stored, or at the time `atMs`. A record has at most one of the two.
+   */
   readonly delayMs?: number | undefined;
   readonly atMs?: number | undefined;
 }
@@ -105,7 +110,7 @@ const valueStartOf = (records: Uint8Array, start: number): number =>
 
 /** The position behind the record that begins at `start`. */
 export function recordEndOf(records: Uint8Array, start: number): number {
-  // Members and readers come here for each message, so it calls nothing.
+  // This function runs for every message, on members and readers, so it reads the bytes without calling helpers.
   const valueLength =
     (records[start] as number) |
     ((records[start + 1] as number) << 8) |
@@ -125,9 +130,10 @@ function isOwnHeaderAt(records: Bytes, position: number): boolean {
 }
 
 /**
- * Checks what a client has sent.
+ * Validates and counts the records that a client has sent.
  *
- * @returns the number of records; undefined unless the bytes are whole, valid records without headers of the cluster.
+ * @returns the number of records. Undefined if a record is incomplete or invalid, or has a header that only the cluster
+ * may set.
  */
 export function countRecords(records: Bytes): number | undefined {
   let count = 0;
@@ -199,7 +205,10 @@ function decodeHeaders(records: Bytes, start: number, end: number): MessageHeade
   return Object.fromEntries(entries);
 }
 
-/** A copy of a record with other headers of the cluster, and without its wait. The rest stays byte for byte. */
+/**
+ * Copies a record, replaces the headers that the cluster has set with `headers`, and removes the delay or due time.
+ * Everything else stays the same, byte for byte.
+ */
 export function withOwnHeaders(record: Bytes, headers: MessageHeaders): Bytes {
   const valueStart = valueStartOf(record, 0);
   let position = headersStartOf(record, 0);
@@ -224,7 +233,10 @@ export function isPackedAt(records: Uint8Array, start: number): boolean {
   return (records[start + 3] as number) >= 0x80;
 }
 
-/** A view of the id's bytes. As texts, different ids could look alike. */
+/**
+ * Returns a view of the bytes of the record's id. Ids are compared as bytes, because different bytes can decode to the
+ * same text.
+ */
 export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefined {
   const length = records[start + 7] as number;
   return length === 0
@@ -232,7 +244,10 @@ export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefi
     : new Uint8Array(records.buffer, records.byteOffset + idStartOf(records, start), length);
 }
 
-/** A positive hash of the key, or NO_KEY. Two keys with the same hash only wait for each other. */
+/**
+ * Returns a positive hash of the record's key, or NO_KEY. A hash collision is harmless: the messages of the two keys
+ * merely wait for each other.
+ */
 export function keyHashOf(records: Uint8Array, start: number): number {
   const end = idStartOf(records, start);
   return end === start + PREFIX_LENGTH ? NO_KEY : hashOfKey(records, start + PREFIX_LENGTH, end);

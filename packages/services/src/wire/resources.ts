@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All that callers can make grow in a typed service. Each resource has the gauges `aeron_service_used` and
- * `aeron_service_limit`, a warning, and a row in `docs/reference/LIMITS.md`. All of them come from this table.
+ * The resources of a typed service whose use callers can increase. Each resource has the gauges `aeron_service_used`
+ * and `aeron_service_limit`, a warning, and a row in `docs/reference/LIMITS.md`. All of those are generated from this
+ * table.
  */
 
 export interface ResourceRow {
   readonly what: string;
-  /** For whose quota it counts. */
+  /** Whose quota the resource counts towards. */
   readonly owner: string;
-  /** A fixed limit, or a description of the default of one that can be set. */
+  /** A number for a fixed limit. For a limit that can be set, a text that describes its default. */
   readonly limit: number | string;
   /** The end of a sentence that begins with "At the limit,". */
   readonly atLimit: string;
-  /** Whether a full disk refuses the calls that can make it grow. The others are in memory, or fit the reserve. */
+  /**
+   * Whether calls that use more of this resource are refused while the disk is full. The other resources are in memory,
+   * or fit into the disk reserve.
+   */
   readonly needsFreeDisk: boolean;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How the results of built-in calls travel. Those that have an entry for each message are arrays on the wire, because
- * names would double their length. Only this file knows the positions in those arrays.
+ * The encoding of the results of built-in calls. A result that has an entry for each message is encoded as arrays,
+ * because field names would double its length. Only this file knows the positions in those arrays.
  */
 import type { PublishResult, ReadResult } from './topic-values.ts';
 
@@ -19,7 +19,7 @@ type ReadFields = Omit<ReadResult, 'runs'> & { readonly runs: readonly RunFields
 /** An upper bound for the fields of a run, besides its records. */
 export const RUN_LENGTH = 32;
 
-/** A result that travels as it is. */
+/** Returns the codec of a result that is sent unchanged. */
 export function plain<Value>(doc: string): ResultCodec<Value> {
   return { doc, pack: (result) => result, unpack: (fields: Value) => fields };
 }

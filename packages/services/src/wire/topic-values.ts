@@ -33,8 +33,8 @@ export type TopicAction = (typeof TOPIC_ACTIONS)[number];
 export type TopicRight = TopicAction | 'create';
 
 /**
- * The callers whom the owner of a topic lets in, by the names of their keys. `'*'` stands for all of them. The owner,
- * the members and the callers that have a grant need no entry.
+ * The ACLs of a topic. For each action, they list the callers that the owner allows, by the names of their keys. `'*'`
+ * stands for all callers. The owner, the members and the callers that have a grant need no entry.
  */
 export type TopicAccess = { readonly [Action in TopicAction]?: readonly string[] | null | undefined };
 
@@ -42,31 +42,37 @@ export type TopicAccess = { readonly [Action in TopicAction]?: readonly string[]
 export interface Grant {
   /** The name of a key or a principal, or `*` for all of them. */
   readonly caller: string;
-  /** The name of a topic, the start of names followed by `*`, or `*` alone for all topics. */
+  /** A topic name, a name prefix followed by `*`, or `*` alone for all topics. */
   readonly topics: string;
   readonly rights: readonly TopicRight[];
 }
 
-/** What one caller holds. */
+/** The topics, consumers and storage that belong to one caller. */
 export interface CallerInfo {
   readonly name: string;
   /** Its topics, including one for the dead letters of each of its shared consumers. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** What it has published to any topic, and is still stored. That counts for its quota of `topicDiskBytes`. */
+  /**
+   * The bytes that the caller has published to any topic, and that are still stored. They count towards its quota of
+   * `topicDiskBytes`.
+   */
   readonly topicBytes: number;
-  /** What counts for its quota of `deadLetterDiskBytes`. */
+  /** The bytes that count towards the caller's quota of `deadLetterDiskBytes`. */
   readonly deadLetterBytes: number;
-  /** What counts for its quota of the memory for messages that its workers have not done. */
+  /**
+   * The memory for messages that the caller's workers have not finished, in bytes. It counts towards the caller's quota
+   * of that memory.
+   */
   readonly heldBytes: number;
 }
 
 /** What `removeCaller` has deleted, or has passed on to the heir. */
 export interface Removed {
-  /** It does not count the topics for dead letters. */
+  /** The number of topics, not counting those for dead letters. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** Grants are always deleted. */
+  /** The number of deleted grants. Grants are always deleted, even if there is an heir. */
   readonly grantCount: number;
 }
 
@@ -81,9 +87,9 @@ export interface TopicSettings {
   readonly maxAgeMs: number | null;
   /** Beyond this many bytes, the oldest eighth of the topic is deleted. Null: there is no limit. */
   readonly maxBytes: number | null;
-  /** Whether messages stay while a named consumer lacks them. Then publishing fails at `maxBytes`. */
+  /** Whether messages are kept until every named consumer has handled them. Publishing then fails at `maxBytes`. */
   readonly keepUnread: boolean;
-  /** How long the id of a message is sure to remove duplicates. */
+  /** The minimum time for which the topic remembers a message's id, to drop duplicates. */
   readonly duplicateWindowMs: number;
   /** Null until it is set, or the first message decides it. */
   readonly encoding: TopicEncoding | null;
@@ -91,12 +97,15 @@ export interface TopicSettings {
 }
 
 /**
- * Who has chosen each setting, by the names of `settingEntriesOf`: a program when it opened the topic, or an operator
- * with `configure`. The others have their defaults.
+ * Records who has chosen each setting: a program when it opened the topic, or an operator with `configure`. The keys
+ * are the names from `settingEntriesOf`. A setting that is not listed has its default.
  */
 export type SettingOrigins = Readonly<Partial<Record<string, 'program' | 'operator'>>>;
 
-/** Each ACL counts as a setting of its own, with a name such as `access.read`. */
+/**
+ * Lists the settings as pairs of name and value. Each ACL counts as a setting of its own, with a name such as
+ * `access.read`.
+ */
 export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettings>): [name: string, value: unknown][] {
   const lists = Object.entries(access).map(([action, callers]): [string, unknown] => [`access.${action}`, callers]);
   return [...Object.entries(others), ...lists];
@@ -111,24 +120,29 @@ export interface TopicInfo extends TopicSettings {
   readonly firstOffset: number;
   /** The offset that the next message gets. */
   readonly nextOffset: number;
-  /** What its files take on each member. */
+  /** The size of the topic's files on each member. */
   readonly bytes: number;
-  /** The messages between those two offsets that were damaged, and that an operator has given up. */
+  /**
+   * The number of messages between `firstOffset` and `nextOffset` that were damaged, and that an operator has given up.
+   */
   readonly lostCount: number;
   /** Only for dead letters: those before this offset have been sent back to their consumer. */
   readonly sentBackOffset?: number;
 }
 
-/** A topic, and how its owner stands to the caller that opens it. */
+/** A topic, and the relation between its owner and the caller that opens it. */
 export interface OpenedTopic {
   readonly info: TopicInfo;
   /**
-   * - `trusted`: the caller or a member owns it.
-   * - `contested`: the caller may create this name, but another client has, and only that client's lists let it in.
+   * - `trusted`: the caller or a member owns the topic.
+   * - `contested`: the caller has the right to create this name, but another client has created it first. The caller
+   *   has access only through that client's ACLs.
    * - `foreign`: any other topic of another client.
    */
   readonly ownership: 'trusted' | 'contested' | 'foreign';
-  /** Only for a caller that may manage the topic, and has not just created it. */
+  /**
+   * Who has chosen each setting. It is present only if the caller may manage the topic, and has not just created it.
+   */
   readonly setBy?: SettingOrigins;
 }
 
@@ -144,25 +158,31 @@ export interface ConsumerInfo {
   readonly offset: number;
   /** The messages that are not done. */
   readonly lagMessages: number;
-  /** The age of the oldest of them. */
+  /** The age of the oldest message that is not done. */
   readonly lagMs: number;
-  /** For how long a message has been due. The wait for a retry, or for the time of a message, does not count. */
+  /**
+   * How long the most overdue message has been due. Time spent waiting for a retry, or for a message's scheduled time,
+   * does not count.
+   */
   readonly overdueMs: number;
   /** The messages that wait for a retry. */
   readonly retryingCount: number;
-  /** The messages that wait for their time, as far as the workers have come. */
+  /**
+   * The number of messages that wait for their scheduled time. It covers only the part of the topic that the workers
+   * have reached.
+   */
   readonly delayedCount: number;
   /** Its workers that are connected. For a single consumer, it is 1 while a loop has the name. */
   readonly instanceCount: number;
   /** Whether an instance has the name, or a worker has a message. */
   readonly isActive: boolean;
-  /** Whether retention has deleted messages that it lacks. Then it must be reset. */
+  /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
   /** Its dead letters that have not been sent back. */
   readonly deadLetterCount: number;
   /** The messages that retention has deleted while they waited for a retry, for their time or for their key. */
   readonly expiredCount: number;
-  /** Whether it looks at no newer messages, because its waiting messages use up `heldMemoryBytes`. */
+  /** Whether the consumer has stopped taking newer messages, because its waiting messages use up `heldMemoryBytes`. */
   readonly isAtLimit: boolean;
 }
 
@@ -170,8 +190,9 @@ export interface ConsumerInfo {
 export type ConsumerPlace = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
- * A place between two messages. The fingerprint stands for all messages before it. A restored cluster uses offsets
- * again, but for other messages, so its fingerprints differ. Without a fingerprint, the offset is taken on trust.
+ * A place between two messages. The fingerprint identifies all messages before the place. A restored cluster uses the
+ * same offsets for other messages, so its fingerprints differ. A place without a fingerprint is accepted without that
+ * check.
  */
 export interface Place {
   readonly offset: number;
@@ -180,19 +201,22 @@ export interface Place {
 
 export type Start = 'start' | 'now' | Place | { readonly timeMs: number };
 
-/** A start that the members can find without reading a file. `aeron.locate` makes one of any other. */
+/**
+ * A start that the members can resolve without reading a file. The query `aeron.locate` converts any other start into
+ * this form.
+ */
 export type KnownStart = 'start' | 'now' | { readonly offset: number };
 
 /** Records with consecutive offsets that were published together. */
 export interface Run {
   readonly offset: number;
   readonly timeMs: number;
-  /** The fingerprint of the place behind each of them. */
+  /** The fingerprint of the place after a record. It is the same for all records of the run. */
   readonly fingerprint: number;
   readonly records: Uint8Array;
 }
 
-/** The new messages of a batch have consecutive offsets. */
+/** The result of publishing a batch. The new messages of the batch have consecutive offsets. */
 export interface PublishResult {
   /** The offset of the first new message. */
   readonly offset: number;
@@ -200,28 +224,31 @@ export interface PublishResult {
   readonly duplicates: readonly { readonly index: number; readonly offset: number }[];
 }
 
-/** An instance has got the name of a single consumer. */
+/** The result when an instance has acquired the name of a single consumer. */
 export interface Acquired {
   readonly epoch: number;
   readonly offset: number;
   readonly initialOffset: number;
   readonly isNew: boolean;
-  /** The instance before it, if that has not given the name back, and has left messages that it may have handled. */
+  /**
+   * The previous instance, if it ended without releasing the name, and may have handled messages that are not marked as
+   * done. Otherwise null.
+   */
   readonly lost: InstanceOrigin | null;
 }
 
-/** The wanted messages between two places. */
+/** The messages between two places that pass the reader's filter. */
 export interface ReadResult {
   readonly runs: readonly Run[];
   readonly start: Place;
   readonly next: Place;
 }
 
-/** What the name of a topic says. */
+/** The parts of a topic's name. */
 export interface TopicName {
   /** The topic itself, or for dead letters, the topic from which they have come. */
   readonly rootName: string;
-  /** The consumer whose dead letters it names; undefined for any other topic. */
+  /** For a topic of dead letters, the consumer that they belong to. Undefined for any other topic. */
   readonly deadLettersOf: string | undefined;
 }
 
@@ -235,23 +262,23 @@ export const TOPIC_PATTERN = matching(
   new RegExp(String.raw`^(\*|${PLAIN}\*?)$`),
 );
 
-/** @param text one that `TOPIC_NAME` accepts. */
+/** Splits a topic's name into its parts. @param text a name that `TOPIC_NAME` accepts. */
 export function parseTopicName(text: string): TopicName {
   const [, rootName, deadLettersOf] = ANY_NAME.exec(text) ?? [];
   return { rootName: rootName ?? fail(`the name of a topic was not checked: name=${text}`), deadLettersOf };
 }
 
-/** The list of grants is in the order of these texts. */
+/** Returns the text by which the list of grants is sorted. */
 export function grantKeyOf({ caller, topics }: Grant): string {
   return `${caller} ${topics}`;
 }
 
-/** No client can create a topic with such a name. */
+/** Returns the name of the topic with a consumer's dead letters. No client can create a topic with such a name. */
 export function deadLetterTopicOf(topic: string, consumer: string): string {
   return `${topic}/${consumer}/dead`;
 }
 
-/** The text that applications store. */
+/** Formats a place as a checkpoint, which is the text that applications store. */
 export function checkpointText({ offset, fingerprint = 0 }: Place): string {
   return `${offset}-${fingerprint.toString(16)}`;
 }

@@ -49,10 +49,10 @@ export function activeTraceparent(): string | undefined {
 
 export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTracer('@aeron/cluster');
 
-/** Without a context manager, a span can't have a parent. */
+/** Whether the application has set up a context manager. Without one, a span can't have a parent. */
 export const hasContext = (): boolean => providers()?.context !== undefined;
 
-/** The parent for the span of a call. Call it only if there is a context. */
+/** Returns the parent context for the span of a call. Call it only if `hasContext` returns true. */
 export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
   const { context, propagation } = providers() as Required<Providers>;
   const parent = propagation?.extract(context.active(), { traceparent }, ACCESS) ?? context.active();

@@ -1,22 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The values that workers and members exchange. A worker knows a message by the number of its lease, and by an id that
- * its consumer has given it. See ADR 268.
+ * The values that workers and members exchange. A worker identifies a message by the number of its lease, and by an id
+ * that the consumer has assigned to the message. See ADR 268.
  */
 
-/** The most messages in one lease, and in each list of a report. A worker takes at most as many in advance. */
+/**
+ * The maximum number of messages in one lease, and in each list of a report. It also limits how many a worker
+ * prefetches.
+ */
 export const MAX_TAKE_COUNT = 2048;
 export const MAX_CONCURRENCY = 10_000;
-/** The text of an error with its causes. */
+/** The maximum length of an error's text, including its causes. */
 export const MAX_ERROR_LENGTH = 1000;
 export const MAX_HOST_LENGTH = 64;
-/** The topics to which one handler may publish. */
+/** The maximum number of topics to which one handler may publish. */
 export const MAX_OUTPUT_COUNT = 16;
-/** Upper bounds for what a lease says about a message besides its record, and about a repeat in addition. */
+/**
+ * Upper bounds in bytes for a lease's data about one message, without its record, and for the extra data about a
+ * repeat.
+ */
 export const LEASED_LENGTH = 32;
 export const REPEAT_LENGTH = 96;
 
-/** The state has the index of a reason, so a new one goes to the end. */
+/** The replicated state stores a reason as its index in this list, so add new reasons at the end. */
 export const REPEAT_REASONS = ['failed', 'deadline', 'lost', 'refused', 'order', 'kept', 'sentBack', 'reset'] as const;
 export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'refused'] as const;
 
@@ -34,7 +40,7 @@ export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'refused'] as cons
  */
 export type RepeatReason = 'failed' | 'deadline' | 'lost' | 'refused' | 'order' | 'kept' | 'sentBack' | 'reset';
 
-/** The retry options of a shared consumer. Null stands for one that no worker has given. */
+/** The retry options of a shared consumer. An option is null if no worker has set it. */
 export interface RetryPolicy {
   readonly maxDeliveries: number | null;
   /** The wait before the second delivery. It doubles for each further one. */
@@ -42,7 +48,7 @@ export interface RetryPolicy {
   readonly maxBackoffMs: number | null;
 }
 
-/** Where an instance of a consumer runs, as it says itself. */
+/** The host and process of a consumer's instance, as the instance itself reports them. */
 export interface InstanceOrigin {
   readonly host: string;
   readonly pid: number;
@@ -61,52 +67,60 @@ export interface LeasedMessages {
 export interface FailedMessage extends LeasedMessage {
   readonly reason: (typeof FAILURE_REASONS)[number];
   readonly error: string;
-  /** What the handler has chosen. Null leaves it to the policy. */
+  /**
+   * The handler's choice for the next delivery: a wait in ms, or never. With null, the consumer's retry policy decides.
+   */
   readonly next: number | 'never' | null;
 }
 
 export interface ExtendedMessage extends LeasedMessage {
   readonly durationMs: number;
   /**
-   * The worker is about to run this possible poison message, and no other. If the worker is lost then, the message is
-   * charged.
+   * True if the worker is about to run this possible poison message, and no other such message. If the worker is then
+   * lost, this message gets the blame.
    */
   readonly isTrial: boolean;
 }
 
-/** What has become of the messages of a worker. The messages of a key are done in their order. */
+/** A worker's report on its messages. The messages of one key must be reported as done in their order. */
 export interface WorkReport {
   readonly done: readonly LeasedMessages[];
   readonly failed: readonly FailedMessage[];
-  /** No handler has seen these, so they do not count as deliveries. */
+  /** The messages that the worker gives back. No handler has seen them, so they do not count as deliveries. */
   readonly returned: readonly LeasedMessages[];
   readonly extended: readonly ExtendedMessage[];
 }
 
-/** What a worker has room for. It holds for one lease, which the members grant as soon as they have messages. */
+/**
+ * How many more messages a worker can accept. A credit is valid for one lease, which the members grant as soon as they
+ * have messages.
+ */
 export interface Credit {
   readonly concurrency: number;
-  /** The messages that it may hold beyond its concurrency. */
+  /** How many messages the worker may hold in addition to its concurrency. */
   readonly aheadCount: number;
-  /** The most messages of one key. */
+  /** The maximum number of messages with the same key that the worker may hold. */
   readonly runLength: number;
-  /** The most bytes of one lease. */
+  /** The maximum length of one lease, in bytes. */
   readonly maxBytes: number;
-  /** For how long it holds its messages if it is not heard of again. */
+  /** How long the worker keeps its messages if the cluster hears nothing more from it. */
   readonly leaseMs: number;
-  /** Its own clock. A lease tells its start by that clock, so the clocks need not agree. */
+  /**
+   * The current time on the worker's clock. A lease gives its start time on that clock, so the clocks of worker and
+   * cluster need not agree.
+   */
   readonly clockMs: number;
 }
 
 export interface TakeResult {
-  /** The ids in `extended` that the worker must not go on with. */
+  /** The ids from the report's `extended` list that the worker no longer holds, and must stop handling. */
   readonly lost: readonly number[];
   /** Messages that retention has deleted while they waited, and of which no worker has been told. */
   readonly expired: { readonly count: number; readonly firstOffset: number } | null;
 }
 
 export interface Repeat {
-  /** In the lists of its lease. */
+  /** The index of the message in the lists of its lease. */
   readonly index: number;
   readonly reason: RepeatReason;
   readonly deliveryCount: number;
@@ -119,28 +133,28 @@ export interface Repeat {
 /** A lease with its records. Each list of numbers has an item for each message, unless it says otherwise. */
 export interface Leased {
   readonly lease: number;
-  /** By the clock of the worker. It is never later than the true time. */
+  /** When the lease began, on the worker's clock. The value may be too early, but is never too late. */
   readonly startMs: number;
   readonly maxDeliveries: number;
   readonly ids: readonly number[];
   /** A dead letter that was sent back has the offset and the time of its first copy. */
   readonly offsets: readonly number[];
   readonly timesMs: readonly number[];
-  /** The index of the message that must be done before it; -1 if there is none. */
+  /** For each message, the index of the message that must be done before it, or -1 if there is none. */
   readonly follows: readonly number[];
   readonly records: Uint8Array;
   readonly repeats: readonly Repeat[];
   /** The indexes of events that the caller may not see. They have no record, and the worker reports them as done. */
   readonly hidden: readonly number[];
-  /** The ids of further messages, which the leader has not read. The worker gives them back. */
+  /** The ids of further messages in the lease whose records the leader has not read. The worker gives them back. */
   readonly unread: readonly number[];
 }
 
-/** Without a lease, the worker must send a take before it asks again. */
+/** The answer to `aeron.receive`. If it has no lease, the worker must send a take before it asks again. */
 export interface Received {
   readonly leased: Leased | null;
-  /** Whether it must join before that. */
+  /** True if the cluster does not know the worker, which must then join again before its next take. */
   readonly isUnknown: boolean;
-  /** Whether the consumer looks at no newer messages, because its memory is used up. */
+  /** Whether the consumer has stopped taking newer messages, because its memory is used up. */
   readonly isAtLimit: boolean;
 }

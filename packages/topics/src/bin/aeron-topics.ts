@@ -1,6 +1,9 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-topics: a member of a topic server, or a client of one. Those commands are in tool/commands.ts. */
+/**
+ * The program aeron-topics, which runs a member of a topic server or acts as its client. The client commands are in
+ * tool/commands.ts.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -19,7 +22,10 @@ import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '
 
 const PROGRESS_INTERVAL_MS = 2000;
 const CONNECTION_OPTIONS: readonly OptionName[] = ['peers', 'standby', 'securityKeyFile', 'securityPeersFile'];
-/** A global installation and pnpm put only the programs of this package on the path, so it offers these too. */
+/**
+ * Programs of other packages that aeron-topics also offers as commands. A global installation or pnpm puts only this
+ * package's programs on the path.
+ */
 const OTHER_PROGRAMS: readonly Program[] = [clusterToolProgram, typedToolProgram];
 
 const ALL: Readonly<
@@ -108,7 +114,10 @@ async function runOnBackup({ resolve, signal, sources, has }: Call, name: string
   );
 }
 
-/** The client checks the values of some options. */
+/**
+ * Turns INVALID_INPUT into a usage error, because the values of some command-line options are checked only by the
+ * client.
+ */
 function asUsageError(error: unknown): never {
   throw error instanceof CallError && error.code === 'INVALID_INPUT'
     ? new ConfigurationError(error.message, { cause: error })
@@ -138,7 +147,10 @@ async function runServer({ signal, sources }: Call, settings: ToolSettings): Pro
   return undefined;
 }
 
-/** A token is no option, because other users of the machine can read a command line. */
+/**
+ * Reads the token from a file or from the environment. There is no option for the token itself, because other users of
+ * the machine can read a command line.
+ */
 function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   if (tokenFile === undefined) {
     return process.env['AERON_TOKEN'] || undefined;

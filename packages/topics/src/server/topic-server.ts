@@ -24,10 +24,10 @@ export const DEFAULT_DIRECTORY = 'aeron-topics-data';
 /** The definition of the topic server. Pass it to `simulateService` of `@aeron/cluster/testing` to test with topics. */
 export const topicService = defineService({ version: 1, topics: true });
 
-/** With this export, `aeron-cluster` and `cluster-tool verify-backup` take this package as the module of a service. */
+/** This export lets `aeron-cluster` and `cluster-tool verify-backup` load this package as a service module. */
 export const createService = (): ClusteredService => createTypedService(topicService);
 
-/** The connection, and how it ends. */
+/** The parts of a client that give access to its session, and that close it. */
 export type Connection = SessionHolder & Pick<ClientBase<Shape>, 'close' | typeof Symbol.asyncDispose>;
 
 /** A client of a topic server. */
@@ -65,7 +65,7 @@ export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServer
  *     await using client = await connect({ url: 'http://localhost:9080' });
  */
 export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
-/** Connects to a standby, which serves reads without the name of a consumer. */
+/** Connects to a standby. A standby serves reads, but no named consumers. */
 export function connect(options: StandbyConnectOptions): Promise<StandbyTopicClient>;
 /**
  * Connects to a topic server. Without options, that is the one at `localhost:9000`.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands of aeron-topics for restore points. They give cluster-tool the addresses and keys of this program. */
+/**
+ * The commands of aeron-topics for backups and restore points. They run cluster-tool with the addresses and security
+ * keys that were given to aeron-topics.
+ */
 import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import { memberAt } from '@aeron/cluster/internal';
 import { DEFAULT_DIRECTORY } from '../server/topic-server.ts';

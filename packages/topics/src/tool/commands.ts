@@ -32,9 +32,12 @@ import {
 import type { OptionName, ToolSettings } from './tool-settings.ts';
 
 const TAIL_COUNT = 10;
-/** The lines of standard input that wait for their confirmation. */
+/** The maximum number of input lines that are published but not yet confirmed. */
 const PUBLISH_WINDOW = 1000;
-/** It takes every value. One that a producer has sent with a schema arrives decoded, and any other as bytes. */
+/**
+ * A schema that accepts every value. A value that was published with a schema arrives decoded, and any other value
+ * arrives as bytes.
+ */
 const ANY: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const TOPIC_OPTIONS: readonly OptionName[] = [
   'maxAge',
@@ -69,7 +72,7 @@ export interface Command extends CommandInfo {
   readonly options?: readonly OptionName[];
 }
 
-/** It also takes the options for the connection. */
+/** A command that runs as a client. Besides its own options, it takes the options for the connection. */
 interface ClientCommand extends Command {
   run(call: ToolCall, ...args: string[]): Promise<void>;
 }
@@ -103,7 +106,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Deletes a topic, with its messages, its consumers and its dead letters.',
     async run(call, name) {
       const topic = await open(call, name);
-      // After a mistake, this is the time for `restore --to`.
+      // If the deletion was a mistake, the operator can pass this time to `restore --to`.
       const existedAt = new Date().toISOString();
       await topic.delete({ signal: call.signal });
       await show(call, [{ topic: name, isDeleted: true, existedAt }], () => [
@@ -318,7 +321,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
 async function consumersOf(call: ToolCall, name: string | undefined): Promise<ConsumerInfo[]> {
   const { client, signal } = call;
   const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
-  // The list also has topics to which this client may only publish.
+  // The list also has topics that this client may publish to but not read. Those are skipped with a warning.
   const ofTopic = async (each: string) =>
     (await open(call, each)).consumers({ signal }).catch((error) => {
       if (name !== undefined || error.code !== 'FORBIDDEN') {
@@ -364,14 +367,18 @@ async function create(call: ToolCall, name: string): Promise<void> {
     const details = `topic=${name} ${differences.join(' ')}`;
     throw new ConfigurationError(`the topic exists with other settings: ${details}. Use aeron-topics configure`);
   }
-  // This makes them the settings of an operator. A key that may not do so has still found the topic as it wanted it.
+  // `configure` marks the settings as chosen by an operator. FORBIDDEN is ignored, because the topic already has the
+  // wanted settings.
   if (Object.keys(wanted).length > 0) {
     await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
   }
   await showSettings(call, info);
 }
 
-/** Without keys, a topic has no owner, and by default no quota. */
+/**
+ * Shows a topic's settings, and warns if the quota of one publisher does not exceed `maxBytes`. A topic without an
+ * owner gets no warning: its cluster has no security keys, and by default no quota.
+ */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);
   if (info.owner === '' || info.maxBytes === null || info.sentBackOffset !== undefined || call.settings.standby) {
@@ -406,7 +413,7 @@ async function verify(call: ToolCall, name?: string): Promise<void> {
   }
 }
 
-/** The grants for every key apply to this caller too. */
+/** Shows all grants, or those of one caller. The grants for `*` are included, because they apply to that caller too. */
 async function showGrants(call: ToolCall, caller?: string): Promise<void> {
   const grants = await call.client.admin.grants({ signal: call.signal });
   await show(
@@ -416,7 +423,7 @@ async function showGrants(call: ToolCall, caller?: string): Promise<void> {
   );
 }
 
-/** A typing error must not create a topic. */
+/** Opens an existing topic. It never creates one, because the name may be mistyped. */
 function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
   return client.topic(name, { schema: ANY, encoding: null, create: false, signal });
 }
@@ -462,7 +469,7 @@ async function publish(call: ToolCall, name: string, value?: string): Promise<vo
         confirmedCount++;
         last = result;
       });
-      published.catch(() => undefined); // it is awaited in its turn
+      published.catch(() => undefined); // avoids an unhandled rejection; the promise is awaited later
       if (pending.push(published) === PUBLISH_WINDOW) {
         await pending.shift();
       }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Copies the messages of a topic to another server, with their keys, headers and bytes. The last message of each batch
- * gets its place in the source as its id. So the copy itself says how far it is, also among the messages of others.
+ * gets an id that contains its checkpoint in the source. So the target topic itself records how far the copy has come,
+ * even if others publish to it too.
  */
 
 import { type DecodedRecord, encodeRecord, MAX_RECORD_LENGTH, VERBATIM } from '@aeron/services/internal';
@@ -40,7 +41,8 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
   const from = (await lastId(target, prefix, signal))?.slice(prefix.length) ?? 'start';
   let count = 0;
   for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
-    // The ids of the source stay behind. One that it has twice, days apart, would count as a duplicate here.
+    // The source's message ids are not copied. The source may have the same id twice, days apart, and the target would
+    // drop the second message as a duplicate.
     const recordOf = (index: number, id?: string) =>
       encodeRecord({ ...(messages[index]?.value as DecodedRecord), id, atMs: messages[index]?.dueMs });
     const records = messages.map((_, index) => recordOf(index));
@@ -48,7 +50,7 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
       end = batchEnd(records, start);
       const marked = recordOf(end - 1, `${prefix}${messages[end - 1]?.checkpoint}`);
       const last = marked.length > MAX_RECORD_LENGTH ? recordOf(end - 1) : marked;
-      // One batch at a time, so that none can pass one that fails.
+      // Batches are sent one at a time, so that none can overtake a batch that fails.
       await target.publish(Buffer.concat([...records.slice(start, end - 1), last]), { signal });
       count += end - start;
       copy.onProgress((messages[end - 1]?.offset ?? 0) + 1, nextOffset);
@@ -66,7 +68,9 @@ function batchEnd(records: readonly Uint8Array[], start: number): number {
   return start + Math.max(1, fitting.length);
 }
 
-/** Searches from the end of the topic, in growing steps. */
+/**
+ * Finds the newest message id that has the prefix. It searches backwards from the end of the topic, in growing steps.
+ */
 async function lastId(topic: RecordTopic, prefix: string, signal: AbortSignal): Promise<string | undefined> {
   const { firstOffset, nextOffset } = await topic.info({ signal });
   let found: string | undefined;

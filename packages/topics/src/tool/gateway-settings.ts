@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of `aeron-topics serve` for its gateway. Each also has a variable, for containers. */
+/**
+ * The options of `aeron-topics serve` for its gateway. Each can also be set as an environment variable, which suits
+ * containers.
+ */
 
 import { ConfigurationError, integer, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 import type { ServeOptions } from '@aeron/typed';
@@ -43,7 +46,7 @@ export const GATEWAY_OPTIONS: Readonly<Record<Name, string>> = {
 
 export const GATEWAY_OPTION_NAMES = Object.keys(GATEWAY_OPTIONS) as readonly Name[];
 
-/** @throws ConfigurationError if an option lacks another that belongs to it. */
+/** @throws ConfigurationError if an option is given without another option that it needs. */
 export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
   const { gateway, gatewayCert, gatewayKey, gatewayJwks, gatewayIssuer, gatewayAudience, gatewayClaim } = settings;
   if (gateway === 'off') {

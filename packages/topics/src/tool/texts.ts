@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What aeron-topics reads from its command line, and how it shows topics, consumers and messages. */
+/** Parses the command-line values of aeron-topics, and formats topics, consumers and messages for its output. */
 
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
 import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
@@ -21,11 +21,14 @@ import type { ToolSettings } from './tool-settings.ts';
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
 export const RIGHTS = `the word "all", or a list such as read,consume. The rights are ${TOPIC_RIGHTS.join(', ')}`;
 
-/** It marks the offset of a dead letter that was sent back. */
+/** The prefix that marks the offset of a dead letter that was sent back. */
 const SENT_BACK = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** A terminal would act on these, and a producer chooses them. */
+/**
+ * These characters must not be printed as they are, because any producer can send them, and a terminal would act on
+ * them.
+ */
 const CONTROL_CHARACTERS = /[\p{Cc}\p{Cf}]/gu;
 
 /** @throws ConfigurationError. */
@@ -53,7 +56,7 @@ export function parseCount(name: string, text: string): number {
   return Number(text);
 }
 
-/** An offset as `why` shows it. @throws ConfigurationError. */
+/** Parses an offset in the form that the command `why` prints. @throws ConfigurationError. */
 export function parseOffset(text: string): { readonly offset: number; readonly isSentBack: boolean } {
   const isSentBack = text.startsWith(SENT_BACK);
   return { offset: parseCount('offset', text.slice(isSentBack ? SENT_BACK.length : 0)), isSentBack };
@@ -69,7 +72,11 @@ export function parseRights(text: string): TopicRight[] {
   return rights;
 }
 
-/** The client checks the amounts and the encoding. @throws ConfigurationError. */
+/**
+ * Converts command-line options to topic settings. Sizes, durations and the encoding are checked later, by the client.
+ *
+ * @throws ConfigurationError.
+ */
 export function settingsOf(given: ToolSettings): TopicSettingsOptions {
   const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
   const lists = {
@@ -95,7 +102,7 @@ export function settingsOf(given: ToolSettings): TopicSettingsOptions {
   };
 }
 
-/** Bytes are text if they are UTF-8, and otherwise `{ base64 }`. */
+/** Formats a value as JSON. Bytes become a string if they are valid UTF-8, and otherwise `{ base64 }`. */
 export function toJson(value: unknown): string {
   return JSON.stringify(value, function (this: Record<string, unknown>, name, field) {
     const original = this[name];

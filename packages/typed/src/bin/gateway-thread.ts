@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker thread in which `serve` runs the gateway. Only this thread loads its libraries. */
+/**
+ * The module of the worker thread in which `serve` runs the gateway. Only this thread loads the gateway's libraries.
+ */
 import { DriverShutdownError } from '@aeron/client/internal';
 import { ClusterClient } from '@aeron/cluster/client';
 import { formatIngressEndpoints, memberAt, membersOf, storedMembers } from '@aeron/cluster/internal';
@@ -32,7 +34,10 @@ void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, o
   return { server: { closed, close, closeNow: () => undefined }, info: listener.url };
 });
 
-/** It uses the media driver of its member, and so has that member's key. */
+/**
+ * Connects the gateway to the cluster. The gateway uses the media driver of its member, and so has that member's
+ * security key.
+ */
 function connectAsMember({ sources, encodedCredentials }: GatewayData, onError: ErrorHandler, signal: AbortSignal) {
   const { properties } = sources;
   const { memberId, self, peers } = storedMembers(nodePlatform().files, properties['aeron.cluster.dir'] as string);
@@ -44,7 +49,7 @@ function connectAsMember({ sources, encodedCredentials }: GatewayData, onError: 
     egressChannel: `aeron:udp?endpoint=${memberAt(0, self).ingressEndpoint.replace(/\d+$/, '0')}`,
     credentialsSupplier: encodedCredentials && { encodedCredentials: () => encodedCredentials, onChallenge },
     errorHandler: (error) => {
-      // The member reports by itself why its driver has ended.
+      // A driver shutdown is not reported here, because the member itself reports why its driver has ended.
       if (!(error instanceof DriverShutdownError)) {
         onError(error);
       }

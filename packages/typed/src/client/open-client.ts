@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts the client of `@aeron/services` on an Aeron session. */
+/** Runs the client of `@aeron/services` over an Aeron session. */
 
 import type { ClusterClient, ClusterConnectOptions } from '@aeron/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
@@ -15,7 +15,7 @@ import {
   type StandbyCalls,
 } from '@aeron/services/internal';
 
-/** What a client has because it is connected by an Aeron session. */
+/** The extra field of a client that is connected through an Aeron session. */
 export interface SessionHolder {
   /** The connection, for its events such as `leaderChanged`, and for changes of the members. */
   readonly cluster: ClusterClient;
@@ -35,14 +35,18 @@ export interface ClientPlan {
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  /** The bytes of messages in one request or answer. It must fit the channels. */
+  /** The most bytes of messages in one request or answer. This length must fit the channels. */
   readonly batchLength: number;
-  /** Without it, the client reports no outages. */
+  /** How the client reports outages. If this is absent, it reports none. */
   readonly outages?: OutageOptions;
   readonly onClose?: () => Promise<void> | undefined;
 }
 
-/** @returns a `StandbyClient` instead if the session is with a standby. */
+/**
+ * Opens a session with the cluster, and creates a client on it.
+ *
+ * @returns a `StandbyClient` in place of a `ServiceClient` if the session is with a standby.
+ */
 export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan): Promise<ServiceClient<S>> {
   const { signal, nowMs } = plan;
   const deadlineMs = nowMs() + plan.timeoutMs;
@@ -77,7 +81,7 @@ export function transportOf(
         const timer = platform.scheduler.after(delayMs, run, keepsProcessAlive);
         return () => platform.scheduler.cancel(timer);
       },
-      // The Aeron client is replaced when its media driver has restarted.
+      // This is a getter, because the Aeron client is replaced when its media driver has restarted.
       get turns() {
         return cluster.aeron.waits.turns;
       },

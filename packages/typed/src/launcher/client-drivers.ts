@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The media drivers that `connect` launches. Clients with equal keys and settings share one. See ADR 277. */
+/**
+ * The media drivers that `connect` launches. Clients with the same security keys and settings share one driver. See ADR
+ * 277.
+ */
 import { resolve } from 'node:path';
 import { socketDefaults } from '@aeron/cluster/internal';
 import type { NodeSources } from '@aeron/cluster/launcher';
@@ -41,7 +44,7 @@ export async function leaseDriver(wishes: DriverWishes): Promise<DriverLease> {
   const release = async (): Promise<void> => {
     if (shared.users.size === 1 && shared.users.has(user)) {
       forget(key, shared);
-      await driver.close(); // the last user stays, and gets the errors of closing
+      await driver.close(); // the last user stays in the set, so that it gets the errors from closing
     } else {
       shared.users.delete(user);
     }
@@ -65,7 +68,8 @@ function share(key: string, wishes: DriverWishes): SharedDriver {
   };
   const shared = { users, launched: launch({ ...wishes, errorHandler: wishes.errorHandler && tellAll }) };
   const onEnd = (): void => forget(key, shared);
-  // The users get the error, from `launched` or through their handlers. The next client launches another driver.
+  // An error is ignored here, because the users get it from `launched` or through their error handlers. The next client
+  // launches another driver.
   shared.launched.then(({ closed }) => closed.then(onEnd, onEnd), onEnd);
   drivers.set(key, shared);
   return shared;
@@ -77,7 +81,10 @@ function forget(key: string, shared: SharedDriver): void {
   }
 }
 
-/** The members log the keys that they accept. In the output of a client, those lines would only be noise. */
+/**
+ * Prints the driver's notices, except for "key accepted". That line is useful in the log of a member, but is only noise
+ * in the output of a client.
+ */
 function printNotice(stream: 'stdout' | 'stderr', text: string): void {
   if (!text.startsWith('key accepted')) {
     console[stream === 'stdout' ? 'log' : 'error'](text);
@@ -89,7 +96,7 @@ async function launch(options: DriverWishes): Promise<MediaDriver> {
   const platform = nodePlatform();
   const { host, files } = platform;
   const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
-  // Not the directory that AERON_DIR names: another driver may use that.
+  // The directory is random, and not the one that AERON_DIR names, because another driver may be using that one.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
   return MediaDriver.launch({
@@ -100,7 +107,8 @@ async function launch(options: DriverWishes): Promise<MediaDriver> {
     properties: {
       'aeron.dir.delete.on.shutdown': 'true',
       'aeron.term.buffer.length': termLength,
-      // A connected socket keeps its source address, also after this machine has got another.
+      // The sockets stay unconnected, because a connected socket keeps its source address even after this machine's
+      // address has changed.
       'aeron.driver.connect': 'false',
       ...sockets,
       ...properties,

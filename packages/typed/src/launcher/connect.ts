@@ -18,7 +18,7 @@ import { BATCH_LENGTH, DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@
 import { openClient, type ServiceClient, type StandbyClient } from '../client/open-client.ts';
 import { leaseDriver } from './client-drivers.ts';
 
-/** `connect` has defaults of its own for these. The environment and `properties` win over them. */
+/** The settings for which `connect` has its own defaults. The environment and `properties` override those defaults. */
 const addressSettings = settingsTable({
   ingressEndpoints: clusterClientSettings.rows.ingressEndpoints,
   egressChannel: clusterClientSettings.rows.egressChannel,
@@ -145,7 +145,10 @@ async function connectByUdp(
   });
 }
 
-/** A member is silent towards a client that it does not trust. Only here is it known whether this client has a key. */
+/**
+ * Adds advice to a timeout in which no member has answered. A member does not answer a client that it does not trust,
+ * and only this layer knows whether the client has a security key.
+ */
 function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly string[]): unknown {
   if (!isAeronError(error, 'TIMEOUT') || !error.message.includes('step=AWAIT_INGRESS_CONNECTED')) {
     return error;
@@ -162,7 +165,7 @@ function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly
 async function ownAddress(endpoints: readonly string[]): Promise<string> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
-  // The name of a member can stand for the loopback address on its own machine.
+  // Prefer an address that is not loopback. On a member's own machine, the member's host name can resolve to loopback.
   const address = found.find((each) => !/^(127\.|\[::1\])/.test(each)) ?? found[0];
   if (address === undefined) {
     const { reason: cause } = results[0] as PromiseRejectedResult;

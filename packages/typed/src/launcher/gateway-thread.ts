@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The gateway of a member runs in a thread of its own. So no handler holds up its clients, and no stranger holds up the
- * member. See ADR 280.
+ * Runs the gateway of a member in a thread of its own. So the service's handlers can't delay the gateway's clients, and
+ * unauthenticated traffic can't delay the member. See ADR 280.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeSources, type Part, sessionSettings } from '@aeron/cluster/launcher';
@@ -13,15 +13,18 @@ import { serveInputChecks } from '../gateway/plan/input-checks.ts';
 import type { GatewayOptions } from '../gateway/plan/options.ts';
 import { type GatewayPlan, planGateway } from '../gateway/plan/plan.ts';
 
-/** So the member at `localhost:9000` has its gateway at `localhost:9080`. */
+/**
+ * The default TCP port of a gateway is this far above the member's UDP port. So the member at `localhost:9000` has its
+ * gateway at `localhost:9080`.
+ */
 const PORT_OFFSET = 80;
 const RESTART_DELAY_MS = 1000;
 
-/** All that the thread gets. */
+/** The data that is passed to the gateway's thread. */
 export interface GatewayData {
   readonly plan: GatewayPlan;
   readonly sources: NodeSources;
-  /** Those of the member, for a cluster with an authenticator. */
+  /** The member's credentials, for a cluster with an authenticator. */
   readonly encodedCredentials: Uint8Array | undefined;
 }
 
@@ -42,7 +45,7 @@ export function planMemberGateway(
 }
 
 /**
- * A thread that fails is started again, so that no request of a stranger can end the member.
+ * Starts the gateway's thread, and restarts it whenever it fails. So no request from outside can end the member.
  *
  * @throws ConfigurationError if the first thread can't listen.
  */

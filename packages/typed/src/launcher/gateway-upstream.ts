@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts the relay of a gateway on an Aeron session. See ADR 281. */
+/** Connects the relay of a gateway to the cluster through an Aeron session. See ADR 281. */
 
 import type { ClusterClient } from '@aeron/cluster';
 import type { AeronCluster } from '@aeron/cluster/low-level';
@@ -91,15 +91,20 @@ export class GatewayUpstream implements Upstream {
       this.#cause = message;
     });
     client.on('connectError', (error) => this.#onFailure(error));
-    client.on('incarnationChanged', () => undefined); // each client learns of it with its next round
+    // no handler is needed, because the next `ready` frame tells each client the incarnation
+    client.on('incarnationChanged', () => undefined);
     client.on('leaderChanged', () => this.#onLeader(client));
     client.on('sessionRestored', () => this.#onLeader(client));
     this.#onLeader(client);
   }
 
-  /** The member reports by itself that it has no leader, so its operator is only told of a refusal. */
+  /**
+   * Records why connecting has failed, and reports the first failure that is not a timeout. A timeout is not reported,
+   * because the member itself reports that it has no leader.
+   */
   #onFailure(cause: unknown): void {
-    // Clients get this text. That of a timeout has inner addresses, and advice that does not fit a member.
+    // Clients get this text. A timeout's own text is replaced, because it has internal addresses, and advice that does
+    // not apply to a member.
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : messageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the output of a tool apart from that of the user's code. Loggers write to the descriptor 1 directly, also from
- * threads, and Node can't redirect it. So the tool runs again in a child, whose descriptor 1 is standard error.
+ * Keeps the output of a tool apart from the output of the user's code. Loggers write directly to file descriptor 1,
+ * also from threads, and Node can't redirect that descriptor. So the tool runs again in a child process, whose
+ * descriptor 1 is standard error.
  */
 
 import { spawn } from 'node:child_process';
@@ -12,7 +13,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
 
-/** Tells the child that it is one, and where its temporary files belong. */
+/** This environment variable marks a process as the child, and names the directory for its temporary files. */
 const SCRATCH_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
 const OUTPUT_DESCRIPTOR = 3;
 
@@ -25,7 +26,8 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
     env: { ...process.env, [SCRATCH_VARIABLE]: scratch },
     stdio: ['inherit', 2, 2, 'pipe'],
   });
-  // An orderly end could hang: pino tries for ever to flush into a closed pipe.
+  // The child gets SIGKILL, because an orderly exit could hang: the logger pino tries forever to flush into a closed
+  // pipe.
   const kill = (): void => void child.kill('SIGKILL');
   signal.addEventListener('abort', kill);
   process.once('exit', () => {
@@ -37,7 +39,10 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
   return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
 }
 
-/** In the child of `runInChild`, the options that connect the tool to its parent. Printing waits for the reader. */
+/**
+ * In the child of `runInChild`, returns the options that connect the tool to its parent. `print` blocks while the
+ * reader of the output is behind.
+ */
 export function parentOutput(): { print(line: string): void; scratchDirectoryName: string } | undefined {
   const scratchDirectoryName = process.env[SCRATCH_VARIABLE];
   return scratchDirectoryName === undefined

@@ -50,7 +50,10 @@ const DEFAULTS = {
   'aeron.security.published.to.clients': 'true',
 } as const;
 
-/** The environment has priority over properties, but must not replace what the options say. */
+/**
+ * The environment variables that `serve` ignores. The environment has priority over properties, so these variables
+ * would override the options of `serve`.
+ */
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
 
 /** The settings of a member that `serve` runs, for the help of a program. */
@@ -73,13 +76,16 @@ export function servedMemberSettings(): SettingsTable[] {
 
 /** The options of {@link serve}. */
 export interface ServeOptions extends MemberCredentials, KeyFileOptions {
-  /** Holds log and snapshots, in the folders `cluster` and `archive`. Each member needs its own. */
+  /**
+   * The directory for the log and the snapshots, which go into its folders `cluster` and `archive`. Each member needs
+   * its own directory.
+   */
   readonly directory: string;
   /** `host:port` of this member; default `localhost:9000`. It uses that UDP port and the five above it. */
   readonly self?: string | undefined;
   /**
-   * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this
-   * member alone. A member with data takes the members from its directory.
+   * The addresses of the cluster's initial members, including `self`. All members must list them in the same order.
+   * Default: this member alone. A member that already has data takes the list of members from its directory.
    */
   readonly peers?: readonly string[] | undefined;
   /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
@@ -93,8 +99,8 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
   readonly health?: string | undefined;
   /**
-   * Serves thin clients and plain HTTP on one TCP port: `true`, `host:port`, or all options. With `true` it listens on
-   * loopback, 80 above the port of `self`. Default: no gateway.
+   * Starts a gateway, which serves thin clients and plain HTTP on one TCP port. Give `true`, `host:port`, or an object
+   * with options. With `true`, it listens on loopback, at the port of `self` plus 80. Default: no gateway.
    */
   readonly gateway?: boolean | string | GatewayOptions | undefined;
   /** Called for the errors and warnings of all parts. By default they are printed to standard error. */
@@ -173,7 +179,8 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       const encodedCredentials = credentialsSupplier?.encodedCredentials();
       const started = await startGateway({ plan, sources, encodedCredentials }, service.rules, errorHandler);
       gatewayUrl = started.url;
-      // Its clients move on after a leadership transfer, so that no call waits for both (ADR 288).
+      // The gateway closes only after the leadership transfer. So no call has to wait both for the transfer and for its
+      // client to move to another gateway (ADR 288).
       return { closed: started.closed, close: () => node.prepareClose().then(started.close) };
     }),
   ]);
@@ -207,7 +214,10 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   };
 }
 
-/** Other members would refuse such a key, and say so. A lone one leads and looks healthy, but no client hears it. */
+/**
+ * Warns if the only member of a cluster has a key without the role `member`. In a larger cluster, the other members
+ * would refuse that key and report it. A lone member leads and looks healthy, but no client gets its answers.
+ */
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
   if (role !== 'member') {
@@ -216,7 +226,10 @@ function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   }
 }
 
-/** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */
+/**
+ * A misspelled option must be refused. Otherwise the member could run without its security keys, or alone without its
+ * peers.
+ */
 function refuseUnknownOptions(options: ServeOptions): void {
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(OPTION_NAMES, name));
   if (unknown !== undefined) {
@@ -261,7 +274,10 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   };
 }
 
-/** With an empty list, the member would bootstrap a cluster of its own. */
+/**
+ * Converts the addresses of `join` to ingress endpoints. An empty list is refused, because the member would then
+ * bootstrap a cluster of its own.
+ */
 function ingressEndpointsOf(addresses: readonly string[]): string {
   if (addresses.length === 0) {
     throw new ConfigurationError('join needs the address of at least one member: join=[]');
@@ -270,15 +286,16 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
 }
 
 /**
- * The driver closes only with the member's thread. The service may notice that first, but the thread has the reason.
+ * Whether an error only says that the driver has shut down. The driver closes only when the member's thread ends. The
+ * service may notice that first, but it is the thread that reports the real cause.
  */
 function followsFromShutdown(error: unknown): boolean {
   return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
 }
 
 /**
- * A consensus module that restarts for a repair needs a new service. It waits until the old service has closed, or it
- * could read that service's last messages.
+ * Starts the node's thread and the service. When the consensus module restarts for a repair, it needs a new service.
+ * The module waits until the old service has closed, because it could otherwise read that service's last messages.
  */
 async function startMember(
   sources: NodeSources,
@@ -299,16 +316,16 @@ async function startMember(
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    // It also ends cleanly, with its module.
+    // Only a failure is handled, because the service also ends cleanly when its consensus module ends.
     service.closed.catch((error) => followsFromShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
-    // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a
-    // failure.
+    // The node closes before the service. A leader needs its service for the leadership transfer, and would treat the
+    // end of the service as a failure.
     await closeInReverse(parts);
     await replacing;
     await closeInReverse(services);
-    // This error replaces that of the module, which only says that a service has failed.
+    // The service's own error replaces the consensus module's error, which only says that a service has failed.
     if (failures.length > 0) {
       throw failures[0];
     }

@@ -3,16 +3,21 @@
 import type { NodeSources } from '@aeron/cluster/launcher';
 import { fittingTermLength } from '@aeron/codecs/internal';
 
-/** A message may take an eighth of a term, which is then enough for the longest value of a typed call. */
+/**
+ * A message may take an eighth of a term. With this term length, that is enough for the longest value of a typed call.
+ */
 const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
-/** Longer, because a follower that lags by more than the leader's terms hold must catch up from the archive. */
+/**
+ * The terms of the cluster's log are longer. A follower must catch up from the archive if it lags by more than the
+ * leader's terms can hold.
+ */
 const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 
 /**
- * The term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so those of Java
- * Aeron would take 288 MiB on a leader with one busy client. See ADR 246.
+ * Returns the term lengths of a typed service and its clients. A fast stream keeps all three terms in memory, so Java
+ * Aeron's default lengths would take 288 MiB on a leader with one busy client. See ADR 246.
  *
- * @param totalSpace of the file system of the driver's directory, in bytes.
+ * @param totalSpace the size of the file system that holds the driver's directory, in bytes.
  */
 export function typedTermDefaults(totalSpace: number): NodeSources['properties'] {
   const maxLength = fittingTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a caller can make a service spend: the work of one call, and how the call ends. Work is counted, not
- * measured, so all members refuse the same calls.
+ * Limits the work that one call can make a service do, and defines the outcomes with which a call ends. Work is counted
+ * in units and not measured in time, so all members refuse the same calls.
  */
 
 import { assert, fail, mixText } from '@aeron/core/internal';
@@ -19,7 +19,7 @@ import {
   outcomeFields,
 } from '@aeron/services/internal';
 
-/** The unit of work is one row of a loop over a table. */
+/** The cost of a lookup and of a write. One unit of work is the cost of one row in a loop over a table. */
 export const LOOKUP_WORK = 4;
 export const WRITE_WORK = 20;
 
@@ -42,7 +42,7 @@ export interface Execution extends StoredOutcome {
   readonly defect?: { readonly thrown: unknown };
   /** Whether the call has passed the checks of its input and its caller, and its handler has begun. */
   readonly hasRun?: boolean;
-  /** No handler has run, because an earlier call had the same idempotency key. */
+  /** True if no handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
   /** The handler has published to a topic that is full. A later attempt can find room. */
   readonly waitsForRoom?: boolean;
@@ -57,7 +57,7 @@ export function refusal(code: CallErrorCode, message: string): StoredOutcome {
 /** The outcome of a command in the form in which it is sent. It is encoded once, for the answer and for the state. */
 export interface PackedOutcome {
   readonly code: string | null;
-  /** The array of `outcomeFields`. If it was just packed, it is valid until the next one is. */
+  /** The encoded array of `outcomeFields`. Bytes that come from `packed` are valid only until its next call. */
   readonly bytes: Uint8Array;
   /** Upper bound of the length. It is the same on all members, even if the text of a refusal is not. */
   readonly length: number;
@@ -69,24 +69,35 @@ export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
   return { code, bytes, length: code !== null && STORED_REFUSALS.has(code) ? length : bytes.length };
 }
 
-/** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
+/**
+ * Returns the bytes of an outcome that the replicated state keeps. They omit the text of a refusal, which can differ
+ * between the members.
+ */
 export function storable({ code, bytes }: PackedOutcome): Uint8Array {
   return code === null ? bytes : (STORED_REFUSALS.get(code) ?? bytes);
 }
 
-/** @param bytes from `storable`. */
+/**
+ * Wraps a stored outcome, so that it can be sent again.
+ *
+ * @param bytes the result of `storable`.
+ */
 export function restored(bytes: Uint8Array): PackedOutcome {
   return { code: bytes[1] === NIL ? null : unpacked(bytes).code, bytes, length: bytes.length };
 }
 
-/** @param bytes from `storable`. */
+/**
+ * Decodes a stored outcome.
+ *
+ * @param bytes the result of `storable`.
+ */
 export function unpacked(bytes: Uint8Array): Outcome {
   const fields = decode(bytes);
   assert(Array.isArray(fields), 'a stored outcome is not an array');
   return decodeOutcome(fields);
 }
 
-/** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */
+/** Thrown to end a handler with a given outcome. It has no stack trace, because a refusal is an ordinary result. */
 export class Rejection {
   readonly result: StoredOutcome;
   readonly hash: number;
@@ -119,7 +130,12 @@ export class Work {
     this.#end = Number.POSITIVE_INFINITY;
   }
 
-  /** @throws Rejection LIMIT_REACHED, also at each later call, so a handler that catches it fails all the same. */
+  /**
+   * Counts work of the running handler.
+   *
+   * @throws Rejection LIMIT_REACHED once the handler is over its limit. Each later call throws again, so a handler that
+   * catches the error still fails.
+   */
   spend(amount: number): void {
     this.total += amount;
     if (this.total > this.#end) {

@@ -8,17 +8,18 @@ import { reject } from './budgets.ts';
 
 /** How full the quota of one identity is. */
 export interface Usage {
-  /** Undefined for a limit that all share. */
+  /** Undefined for a limit that all callers share. */
   readonly identity: string | undefined;
   readonly used: number;
   readonly limit: number;
-  /** Further `name=value` pairs that say where it is used. */
+  /** Further `name=value` pairs that say where the resource is used. */
   readonly details?: string | undefined;
 }
 
 /**
- * The amount of something that each identity holds. One may hold the limit, less half of what the others hold. So one
- * that takes all it can get leaves half of the limit to the next, and all together hold less than twice the limit.
+ * Tracks how much of one resource each identity holds. An identity may hold the limit minus half of what all others
+ * hold. So an identity that takes all it can get leaves half of the limit to the next one, and the total stays below
+ * twice the limit.
  */
 export class CallerQuotas {
   readonly #amounts = new Map<string, number>();
@@ -53,13 +54,14 @@ export class CallerQuotas {
   }
 
   /**
-   * Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep.
+   * Whether a new identity would get less than a quarter of the limit. In that case, all identities lose the entries
+   * that they are not guaranteed to keep.
    */
   isCrowded(limit: number): boolean {
     return this.#total > 1.5 * limit;
   }
 
-  /** The identity that holds most is the first to reach its limit. */
+  /** Returns the usage of the identity that holds the most, because that identity is the first to reach its limit. */
   usage(limit: number): Usage {
     let [identity, used] = ['', 0];
     for (const [holder, amount] of this.#amounts) {
@@ -93,7 +95,8 @@ export function requireRoom(resource: Resource, usage: Usage): void {
 }
 
 /**
- * Chooses among more items than can be served. The owners take turns, so one with many items delays only its own.
+ * Chooses up to `maxCount` items. The owners of the items take turns, so an owner with many items delays only its own
+ * items.
  *
  * @param items the most urgent first.
  */

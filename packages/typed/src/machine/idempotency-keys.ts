@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The first result for each idempotency key of a caller, and the first offset for each id of a topic's messages. A key
- * holds for `keyMaxTtlMs` if there is room, and always for `keyTtlMs`. When the younger keys of an owner use all of its
- * quota, its new ones are refused.
+ * Stores the first result for each idempotency key of a caller, and the first offset for each message id of a topic. A
+ * key is always kept for `keyTtlMs`, and for up to `keyMaxTtlMs` if there is room. If the keys that are younger than
+ * `keyTtlMs` fill their owner's quota, new keys of that owner are refused.
  */
 
 import { fail } from '@aeron/core/internal';
@@ -11,13 +11,19 @@ import { CallerQuotas, type Usage } from './caller-quotas.ts';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import type { RowLoader, Section } from './sections.ts';
 
-/** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
+/**
+ * The most keys or answers to drop in one step. This limits the pause when many expire at once. Each drop takes less
+ * than a microsecond.
+ */
 export const MAX_DROPS_PER_STEP = 1000;
-/** So many of the shortest keys make room for the longest. */
+/** The most keys to drop for one new key. Dropping this many of the shortest keys makes room for the longest one. */
 const MAX_DROPS_FOR_ROOM = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-/** The keys of a caller, or with `topicId`, the ids of a topic. What is added counts for the quota of `owner`. */
+/**
+ * Selects the idempotency keys of a caller or, with `topicId`, the message ids of a topic. New records count against
+ * the quota of `owner`.
+ */
 export interface KeyScope {
   readonly owner: string;
   readonly topicId?: number | undefined;
@@ -30,7 +36,7 @@ export interface KeyRecord {
   readonly timeMs: number;
 }
 
-/** What the records of one owner take in a queue. */
+/** The memory that the records of one owner take in a queue. */
 interface Account {
   owner: string;
   memoryLength: number;
@@ -39,10 +45,13 @@ interface Account {
 interface KeyQueue {
   /** The caller, or the id of the topic. */
   readonly id: number | string;
-  /** The record of an id needs no hash, so its tag is the index of its account. */
+  /**
+   * Whether the queue holds the message ids of a topic. Such a record needs no call hash, so its tag holds the index of
+   * its account instead.
+   */
   readonly hasIds: boolean;
   readonly records: RecordQueue;
-  /** The first account also pays for the queue itself. */
+  /** One account for each owner of records. The overhead of the queue itself is charged to the first account. */
   readonly accounts: Account[];
 }
 
@@ -80,7 +89,7 @@ export class IdempotencyKeys {
     this.#append(queue, key, timeMs, queue.hasIds ? accountIndexOf(queue, owner) : callHash, outcome);
   }
 
-  /** While the quota of the owner is full, drops the keys of the scope that are no longer sure to hold. */
+  /** While the owner's quota is full, drops the scope's keys that are older than the guaranteed `keyTtlMs`. */
   makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryBytes }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
     for (let count = 0; queue !== undefined && count < MAX_DROPS_FOR_ROOM; count++) {
@@ -91,7 +100,7 @@ export class IdempotencyKeys {
     return this.quotas.usageOf(scope.owner, keyMemoryBytes);
   }
 
-  /** Drops keys whose time is over. It begins with the scope whose oldest key has been due for longest. */
+  /** Drops expired keys. It begins with the scope whose oldest key expired first. */
   expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryBytes }: ServiceLimits): void {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
@@ -106,7 +115,8 @@ export class IdempotencyKeys {
         dropsLeft--;
       }
     }
-    // All commands of an entry have the same time, so only the first one sweeps.
+    // The next sweep is at least 1 ms later. All commands of a log entry have the same time, so only the first of them
+    // sweeps.
     this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
   }
 
@@ -118,7 +128,10 @@ export class IdempotencyKeys {
     }
   }
 
-  /** The ids of the caller's messages must still remove duplicates, so they count for the heir until they expire. */
+  /**
+   * Charges the message ids of a removed caller to the quota of its heir. The ids can't be dropped, because they must
+   * detect duplicates until they expire.
+   */
   passOnIds(caller: string, heir: string): void {
     for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
       if (account.owner === caller) {
@@ -172,7 +185,10 @@ export class IdempotencyKeys {
   }
 }
 
-/** A new owner takes over an empty account, so that there are no more accounts than publishers within one window. */
+/**
+ * Returns the index of the owner's account, and adds an account if needed. A new owner reuses an empty account, so
+ * there are never more accounts than publishers within one lifetime of an id.
+ */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
   const own = accounts.findIndex((account) => account.owner === owner);
   if (own >= 0) {

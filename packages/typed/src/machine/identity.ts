@@ -8,7 +8,8 @@ import { isName } from '@aeron/core/internal';
 const identities = new WeakMap<ClientSession, string>();
 
 /**
- * The principal of a session as text. One that is no plain name is in hexadecimal, so different ones never look alike.
+ * Returns the principal of a session as text. A principal that is not a plain name is written in hexadecimal, so two
+ * different principals never give the same text.
  */
 export function identityOf(session: ClientSession): string {
   let identity = identities.get(session);
@@ -23,14 +24,16 @@ export function identityOf(session: ClientSession): string {
 }
 
 /**
- * Whether the session has the rights of a member. In a cluster with keys, a client without one needs the principal for
- * that.
+ * Whether the session has the rights of a member. In a cluster with security keys, a client without a key has these
+ * rights only if its principal is `MEMBER_PRINCIPAL`.
  */
 export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
 }
 
-/** Whether the session may be that of a member. Through an ingress that tells no clients apart, each may. */
+/**
+ * Whether the session may belong to a member. If the ingress can't tell clients apart, that is true for every session.
+ */
 export function mayBeMember(session: ClientSession): boolean {
   const { keyRole } = session;
   return keyRole === undefined ? ['', MEMBER_PRINCIPAL].includes(identityOf(session)) : keyRole === 'member';

@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records of bytes that are found by a key, and dropped in the order in which they were added. They lie in pages
- * outside the object heap, so the garbage collector does not visit them. No step takes longer as the queue grows. See
- * ADR 234.
+ * A queue of byte records, which are found by a key and dropped in the order in which they were added. The records lie
+ * in pages outside the object heap, so the garbage collector does not visit them. No operation gets slower as the queue
+ * grows. See ADR 234.
  *
- * The pages are one stream of bytes, and a position counts from its start. The index is a linear hash table: it grows
- * and shrinks by one bucket at a time. A bucket has the position of its newest record, and each record that of the one
- * before. A position before the oldest record ends a chain, so dropping a record changes no chain. The newest records
- * enter the index only when one is looked for. Most answers are dropped before that.
+ * The pages form one stream of bytes, and a position counts from the start of that stream. The index is a linear hash
+ * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each
+ * record holds the position of the previous record in its bucket. A position before the oldest record ends such a
+ * chain, so dropping a record changes no chain. The newest records are indexed only when a lookup happens. Most stored
+ * answers are dropped before that.
  */
 import { fail } from '@aeron/core/internal';
 
-/** Short, because each caller has a queue, and its first and last page are only partly used. */
+/** Pages are short, because each caller has a queue, and the first and last page of a queue are only partly used. */
 const PAGE_LENGTH = 2048;
 /** The operator `&` keeps the low bits of any safe integer, so this also suits positions beyond 32 bits. */
 const OFFSET_MASK = PAGE_LENGTH - 1;
 /** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
 export const QUEUE_LENGTH = 4096;
-/** A steady flow of answers reuses pages, and so leaves no garbage. */
+/** The most free pages that are kept for reuse. With them, a steady flow of answers leaves no garbage. */
 const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
 const MAX_RECORDS_PER_BUCKET = 2;
 const MIN_RECORDS_PER_BUCKET = 0.5;
-/** Bounds the work that a search has to catch up on. */
+/** The most records that may be missing from the index. This limits how many records a lookup must index first. */
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 
@@ -31,7 +32,9 @@ const PREVIOUS = 0;
 const RANK = 8;
 const HASH = 16;
 const TAG = 20;
-/** The length of the value, and in the low bits that of the key. */
+/**
+ * One field for two lengths: the low `KEY_BITS` bits hold the key's length, and the other bits hold the value's length.
+ */
 const LENGTHS = 24;
 const HEADER_LENGTH = 28;
 const KEY_BITS = 10;
@@ -39,16 +42,25 @@ const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
 /** Up to this length, a loop copies faster than a view can be made. */
 const SHORT_LENGTH = 64;
 
-/** Secret, so that a client can't choose keys that share a bucket. Nothing that is replicated depends on them. */
+/**
+ * The parameters of the hash function. They are random and secret, so that a client can't choose keys that share a
+ * bucket. No replicated state depends on them.
+ */
 const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
 const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
 
-/** A page is a DataView, because V8 compiles its accesses in place. Those of a Buffer are calls with checks. */
+/**
+ * Pages for reuse. A page is a DataView, because V8 inlines its accessors, whereas the accessors of a Buffer are calls
+ * with checks.
+ */
 const freePages: DataView[] = [];
 const keyBytes = Buffer.alloc(MAX_KEY_LENGTH);
 const keyView = new DataView(keyBytes.buffer, keyBytes.byteOffset);
 
-/** A text has at most 255 characters. Bytes are the form in which a row has either kind. */
+/**
+ * The key of a record. A string has at most 255 characters. `frozen` returns both strings and numbers as bytes, and
+ * such bytes are a valid key too.
+ */
 export type RecordKey = string | number | Uint8Array;
 
 /** `rank` decides when the record is dropped. `tag` is any 32-bit integer. */
@@ -56,7 +68,7 @@ export type StoredRecord = readonly [rank: number, tag: number, value: Uint8Arra
 
 /** A part of the stream. */
 class Pages {
-  /** Those before the oldest record are undefined. */
+  /** The pages in their order. The pages before the oldest record are undefined. */
   list: (DataView | undefined)[] = [];
   /** The position of the first page of the list. */
   start = 0;
@@ -65,7 +77,11 @@ class Pages {
     return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position lies outside of the pages');
   }
 
-  /** @param field of the header of the record at this position. */
+  /**
+   * Reads a 32-bit integer from the header of the record at `position`.
+   *
+   * @param field the offset of the field in the header.
+   */
   int(position: number, field: number): number {
     return this.at(position).getInt32((position & OFFSET_MASK) + field, true);
   }
@@ -122,14 +138,14 @@ class Pages {
 export class RecordQueue {
   size = 0;
   /**
-   * What the records take in memory, with their share of pages and index. It depends only on them, so it is the same on
-   * all members.
+   * The memory that the records take, including their share of pages and index. It is computed from the records alone,
+   * so it is the same on all members.
    */
   memoryLength = 0;
-  /** No record has had a higher rank. */
+  /** The highest rank that any record has had. */
   highestRank = Number.NEGATIVE_INFINITY;
   readonly #pages = new Pages();
-  /** The position of the oldest record, and that behind the newest. */
+  /** `#head` is the position of the oldest record, and `#tail` is the position after the newest record. */
   #head = 0;
   #tail = 0;
   /** The records before this position are in the index. */
@@ -156,7 +172,11 @@ export class RecordQueue {
     return undefined;
   }
 
-  /** The queue must not have the key. @param value shorter than 2 MiB. It is copied. */
+  /**
+   * Appends a record. The queue must not have the key yet.
+   *
+   * @param value shorter than 2 MiB. It is copied.
+   */
   add(key: RecordKey, rank: number, tag: number, value: Uint8Array): void {
     const pages = this.#pages;
     const keyLength = putKey(key);
@@ -192,7 +212,11 @@ export class RecordQueue {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK);
   }
 
-  /** @returns false, and drops nothing, unless the oldest record has a lower rank. */
+  /**
+   * Drops the oldest record if its rank is below `belowRank`.
+   *
+   * @returns whether it has dropped the record.
+   */
   dropOldest(belowRank: number): boolean {
     const position = this.#head;
     const offset = position & OFFSET_MASK;
@@ -218,7 +242,9 @@ export class RecordQueue {
     return true;
   }
 
-  /** The records as they are now, whatever changes later. It copies only the list of the pages. */
+  /**
+   * Returns the records as they are now, unaffected by later changes. It copies only the list of pages, not the pages.
+   */
   frozen(): Iterable<readonly [key: Uint8Array, record: StoredRecord]> {
     const pages = new Pages();
     pages.list = this.#pages.list.slice();
@@ -268,7 +294,10 @@ export class RecordQueue {
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
-  /** Adds or removes the last bucket. Its records come from one other bucket, or go there. */
+  /**
+   * Adds or removes the last bucket. Adding it splits one other bucket, and removing it merges its records back into
+   * that bucket.
+   */
   #resize(change: 1 | -1): void {
     const last = change > 0 ? this.#bucketCount : this.#bucketCount - 1;
     const isFirstOfSegment = last % BUCKETS_PER_SEGMENT === 0;
@@ -287,7 +316,11 @@ export class RecordQueue {
     }
   }
 
-  /** Empties a bucket. @param positions gets its records, and stays sorted. */
+  /**
+   * Empties a bucket.
+   *
+   * @param positions a sorted list, into which the positions of the bucket's records are inserted.
+   */
   #unlink(bucket: number, positions: number[]): void {
     for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at, PREVIOUS)) {
       let index = positions.length;
@@ -318,7 +351,8 @@ function behind(position: number, length: number): number {
 }
 
 /**
- * A page costs an eighth more than its bytes, and a record has about one bucket. `heap.slow.test.ts` checks the sum.
+ * Estimates the memory of a record. A page costs an eighth more than its bytes, and each record needs about one bucket.
+ * `heap.slow.test.ts` checks the estimate.
  */
 function memoryOf(length: number): number {
   return length + (length >> 3) + 16;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Collects what an entry has to say, and says it when the entry has ended. So a failure is reported before any answer,
- * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be
- * skipped.
+ * Collects the answers, requests and failures that a log entry produces, and sends them when the entry has ended. This
+ * has two effects. A failure is reported before any answer, which makes the answers wait for the members' vote on it.
+ * And an entry that hangs has not confirmed anything to a client, so it can be skipped.
  */
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
@@ -13,7 +13,7 @@ import type { Execution, PackedOutcome } from './budgets.ts';
 /** One message to a client. */
 export interface Reply {
   readonly session: ClientSession;
-  /** The fields of one answer. Without them, the message is the range from `start` to `end` in the writer. */
+  /** The fields of one answer. If they are undefined, the message is the range from `start` to `end` in the writer. */
   readonly fields: unknown[] | undefined;
   readonly start: number;
   end: number;
@@ -72,7 +72,7 @@ export class Replies {
     list.hasError ||= code !== null;
   }
 
-  /** A request to the consensus module. */
+  /** Queues a request to the consensus module until `flush`. */
   request(send: () => void): void {
     this.#requests.push(send);
   }
@@ -85,7 +85,10 @@ export class Replies {
     return execution;
   }
 
-  /** Checks the outcome of a handler that may have no caller to receive its errors. */
+  /**
+   * Records a failure unless the handler has succeeded. This is for a handler that may have no caller to receive its
+   * errors.
+   */
   requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
       const text = `${consequence}, and its changes are undone: ${failureText(outcome)}: code=${outcome.code}`;
@@ -105,7 +108,8 @@ export class Replies {
     for (const { session, fields, start, end, count, hasError } of this.#messages.splice(0)) {
       const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
       if (hasError) {
-        // The members do not compare the texts of errors. The hash of the results has their codes.
+        // `asQuery` keeps this message out of the members' comparison of answers, because the texts of errors can
+        // differ. The error codes are still compared, through the hash of the results.
         this.#cluster.asQuery(() => session.send(message));
       } else {
         session.send(message);

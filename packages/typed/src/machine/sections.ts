@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All replicated state is a set of named maps with immutable values. A snapshot takes a cheap copy of each, and
- * encodes it while the service goes on.
+ * Writes and reads snapshots. All replicated state is a set of named maps with immutable values, which are called
+ * sections. A snapshot takes a cheap copy of each map, and encodes the copies while the service goes on.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import { FORMATS, newerVersion, versionOfText } from '@aeron/core/internal';
@@ -9,23 +9,26 @@ import { decodeAll, encode } from '@aeron/services/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
-/** The container writes 64 chunks in a duty cycle. Entries of the log wait for that long. */
+/**
+ * A chunk is passed on once it has this many bytes. Chunks are short, because the container writes 64 of them in one
+ * duty cycle, and log entries must wait meanwhile.
+ */
 const CHUNK_LENGTH = 1024;
-/** Fits a message of the shortest term. */
+/** The longest chunk. It fits into one message even with the shortest term length. */
 const MAX_CHUNK_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
 export type SectionName = readonly [kind: string, detail?: string | number, owners?: readonly string[]];
-/** The rows must not change any more. */
+/** A named map in a snapshot. Its rows must not change any more. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
 export type Chunks = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
 export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 
 /**
- * Encodes the rows as the result is read. The values are: the format, for each section that has rows
- * `{ section: name }` and its rows as `[key, value]`, and nil. The first byte of a chunk tells whether it ends with a
- * whole value.
+ * Encodes the sections lazily, as the result is iterated. The first encoded value is the format, and the last is nil.
+ * Between them, each section that has rows appears as `{ section: name }`, followed by its rows as `[key, value]`. The
+ * first byte of a chunk tells whether the chunk ends with a whole value.
  */
 export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
   const chunk = new Uint8Array(MAX_CHUNK_LENGTH);
@@ -33,7 +36,7 @@ export function* writeSections(sections: readonly Section[]): Iterable<Uint8Arra
   for (const record of recordsOf(sections)) {
     let bytes = encode(record);
     if (length + bytes.length > chunk.length) {
-      // A copy, because the service uses the encoder while this waits.
+      // The bytes are copied, because the service reuses the encoder's buffer while this generator is suspended.
       bytes = Buffer.concat([chunk.subarray(0, length), bytes]);
       for (length = 0; bytes.length > chunk.length; bytes = bytes.subarray(chunk.length)) {
         yield Buffer.concat([CONTINUED, bytes.subarray(0, chunk.length)]);
@@ -63,7 +66,10 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
   yield null;
 }
 
-/** The snapshot of another release is not damaged, so nothing may repair or replace it. */
+/**
+ * Throws the error for a snapshot with an unexpected format. A snapshot of another release is not damaged, so it must
+ * not be repaired or replaced. It terminates the service instead.
+ */
 function refuseFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
@@ -77,8 +83,10 @@ function refuseFormat(firstChunk: Uint8Array): never {
 }
 
 /**
- * @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service; AgentTerminationError if it
- * has the format of another release.
+ * Decodes a snapshot, and passes each row to the loader of its section.
+ *
+ * @throws AeronError SNAPSHOT_UNUSABLE unless the chunks are a whole snapshot of a typed service; AgentTerminationError
+ * if the snapshot has the format of another release.
  */
 export async function readSections(
   chunks: Chunks,

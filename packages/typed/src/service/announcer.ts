@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the log that this member has the code of the next version or feature level. Only the leader's `cluster.offer`
- * reaches the log, so each member opens a client session for it. The session stays open until both have begun.
+ * Announces in the log that this member has the code for the next version or feature level. Only the leader's
+ * `cluster.offer` reaches the log, so each member opens a client session for its announcement. The session stays open
+ * until the announced version and feature level have begun.
  */
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import type { Cluster, ClusterClientConfig } from '@aeron/cluster';
@@ -13,12 +14,15 @@ import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
-/** An election can cause this many timeouts. */
+/** This many timeouts are not reported, because an ordinary election can cause them. */
 const QUIET_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
 export interface MemberCredentials {
-  /** A member connects with them to announce its version. The authenticator must give it the principal `member`. */
+  /**
+   * Supplies the credentials with which a member connects to announce its version. The authenticator must give them the
+   * principal `member`.
+   */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
 }
 
@@ -45,7 +49,10 @@ export class Announcer {
     this.#credentials = credentials;
   }
 
-  /** Whether the log may count this member as ready. The session of an earlier process outlives it for a while. */
+  /**
+   * Whether the replicated state may still hold an announcement of this member. The announcement can come from an
+   * earlier process, whose session stays open for a while after that process has ended.
+   */
   get isListed(): boolean {
     const { announcements } = this.#state;
     return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);
@@ -86,7 +93,10 @@ export class Announcer {
     this.#sent = undefined;
   }
 
-  /** Reading `cluster.memberId` would weaken the comparison of answers between the members. */
+  /**
+   * Finds this member's id and the configuration of its client. It avoids `cluster.memberId`, because reading that
+   * would weaken the comparison of answers between the members.
+   */
   #resolve(): ResolvedMembership {
     const membership = membershipOf(this.#cluster);
     const { credentialsSupplier } = this.#credentials;

@@ -36,7 +36,7 @@ import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
 import { forgotten, INVALID_MESSAGE } from './validation.ts';
 
-/** A list of commands may do the `maxWork` of this many commands. After that, its other commands are refused. */
+/** A list of commands may do this many times `maxWork`. After that, the remaining commands of the list are refused. */
 const COMMANDS_OF_WORK = 2;
 const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = refusal(
@@ -59,7 +59,11 @@ export class Commands {
     this.#topics = topics;
   }
 
-  /** A message with one command. @param command undefined if the message is invalid. */
+  /**
+   * Handles a message with one command.
+   *
+   * @param command undefined if the message is invalid.
+   */
   onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
     const outcome = command === undefined ? packed(INVALID) : this.#apply(session, command);
     this.#dependencies.replies.answerCommand(session, id, outcome);
@@ -74,7 +78,8 @@ export class Commands {
     let room = 0;
     for (const message of messages) {
       const request = decodeRequest(message);
-      // A publish is exempt, because a retry would put it out of order. Its length bounds its work.
+      // A publish is never refused for lack of work budget, because a retry would put it out of order. Its length
+      // already limits its work.
       const refused =
         work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#apply(session, request, refused) : packed(INVALID);

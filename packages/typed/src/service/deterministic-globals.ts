@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * While a handler runs for an entry of the log, the usual globals for time and randomness give the cluster's values, or
- * throw. Handlers are synchronous, so no other code of the process sees that.
+ * Replaces the usual globals for time and randomness while a handler runs for a log entry. The replacements return the
+ * cluster's values, or throw. Handlers are synchronous, so no other code of the process sees the replacements.
  */
 import { AeronError } from '@aeron/core/internal';
 import { currentTracer } from '@aeron/services/internal';
@@ -33,7 +33,10 @@ const noRandomValues = refuse('crypto.getRandomValues()', 'pass the bytes as inp
 const webCrypto = globalThis.crypto;
 const exempted = new WeakSet<object>();
 
-/** Each global has its own line, because a loop over a table of them costs several times as much. */
+/**
+ * Runs a function with the globals replaced. Each global is set by its own line, because a loop over a table of them
+ * costs several times as much.
+ */
 export function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
   const RealDate = Date;
   const { now } = RealDate;
@@ -59,8 +62,8 @@ export function runDeterministically<Result>(current: ClusterValues, run: () => 
 }
 
 /**
- * Lets a tracer see this member's own time and random numbers. It draws the ids of spans from `Math.random`, and
- * must not change what the handler draws next: other members may trace differently, or not at all.
+ * Lets a tracer see this member's own time and random numbers. A tracer draws the ids of spans from `Math.random`. That
+ * must not change which numbers the handler draws next, because other members may trace differently, or not at all.
  */
 function exemptTracer(): void {
   const tracer = currentTracer();

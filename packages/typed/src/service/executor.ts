@@ -42,7 +42,7 @@ import { type ClusterValues, runDeterministically } from './deterministic-global
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
 const NO_ACTIONS: Effects['actions'] = [];
-/** A timer that fails is lost, so timers may go beyond the limit by this factor. */
+/** The handler of a timer may exceed the memory limit for rows by this factor, because a timer that fails is lost. */
 const TIMER_ALLOWANCE = 1.25;
 const copier = new FrozenCopier('state');
 const inputCopier = new FrozenCopier('handler');
@@ -55,10 +55,10 @@ export const DISK_FULL_TEXT =
 interface Effects {
   readonly actions: (() => void)[];
   hasEvents: boolean;
-  /** The topics to which it has published. */
+  /** The topics to which the handler has published. */
   topicNames?: Set<string>;
   timerCount: number;
-  /** What the new timers take in the heap, less what the cancelled ones do. */
+  /** The heap that the new timers take, minus the heap of the cancelled timers, in bytes. */
   timerLength: number;
   cancelledIds?: Set<number>;
   hash: number;
@@ -71,7 +71,7 @@ export interface ExecutorDependencies {
 }
 
 export interface RequestDependencies extends ExecutorDependencies {
-  /** That of the current version. */
+  /** The executor of the service's current version. */
   executor: Executor;
 }
 
@@ -88,10 +88,10 @@ export class Executor implements TopicHost {
   #caller = '';
   /** Whether the present call has passed its permission and its schema. */
   #hasRun = false;
-  /** Most commands have none. */
+  /** The effects that the running handler has requested. Undefined if there are none, which is so for most commands. */
   #effects: Effects | undefined;
 
-  /** @param tables those of the state, or the copy on which this version's migration runs. */
+  /** @param tables the tables of the state, or the copy on which this version's migration runs. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
     this.rules = withLimitsInForce(rules, state.scalars);
     this.#cluster = cluster;
@@ -175,7 +175,7 @@ export class Executor implements TopicHost {
       tables.declare(rules.tables);
       const steps = this.#step(() => rules.migrate?.(context as never));
       if (isPromise(steps)) {
-        success(steps); // it throws, and says why
+        success(steps); // a migration must not be async, so this throws an error that says so
       }
       while (isGenerator(steps) && this.#step(() => this.#advance(steps))) {
         yield;
@@ -196,7 +196,7 @@ export class Executor implements TopicHost {
     return success(undefined);
   }
 
-  /** Only one member runs it, so it may use the clock. */
+  /** Runs a query. Only one member runs it, so the handler may use the real clock. */
   query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
@@ -237,7 +237,7 @@ export class Executor implements TopicHost {
     }
   }
 
-  /** Runs the permission `*`, on the leader alone. */
+  /** Checks a caller against the permission `*`, which is the default for all calls. It runs on the leader alone. */
   checkCaller(caller: string): Outcome {
     const name = '*';
     return this.#runCheck(caller, () => this.#requirePermission(name, this.rules.permissions.get(name), undefined));
@@ -264,7 +264,8 @@ export class Executor implements TopicHost {
     const { name, value, fallback } = question;
     const { permissions } = this.rules;
     const own = permissions.get(name);
-    // `*` can only narrow what is allowed without it, and never locks out an operator.
+    // The permission `*` applies only where the fallback allows the action, so it can only take rights away. It never
+    // applies to `admin`, so it can't lock out an operator.
     const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
     if (permission === undefined) {
       return fallback;
@@ -311,7 +312,11 @@ export class Executor implements TopicHost {
     return run(context as never, valid as never);
   }
 
-  /** A call's own permission gets the valid input. `*` gets none, so a caller that it refuses causes no validation. */
+  /**
+   * Checks the permission and the schema of a call, and returns the validated input. A call's own permission receives
+   * that input, so it runs after the schema. The permission `*` receives no input and runs first, so a caller that it
+   * refuses costs no validation.
+   */
   #permittedInput(handler: Handler, input: unknown, name: string): unknown {
     const { permissions } = this.rules;
     const own = permissions.get(name);
@@ -353,7 +358,11 @@ export class Executor implements TopicHost {
     return this.#effects?.hasEvents === true || this.#effects?.topicNames !== undefined;
   }
 
-  /** Rows have their own limit, and a timer that sets itself again adds only to the log. So they go on for longer. */
+  /**
+   * Refuses a handler's changes while the disks are low. Events and messages are refused at once. Growing rows and
+   * timers are refused only when the disks are exhausted: rows have their own limit, and a timer that sets itself again
+   * adds only to the log.
+   */
   #requireNoDisk(growthLength: number): void {
     if (this.#hasMessages || (growthLength > 0 && this.#state.scalars.diskLevel === DISK_EXHAUSTED)) {
       throw new Rejection(refusal('DISK_FULL', DISK_FULL_TEXT));
@@ -423,7 +432,10 @@ export class Executor implements TopicHost {
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
 
-  /** The message counts for the quota of the caller. Its bytes reach the hash of the results when it is appended. */
+  /**
+   * Publishes a message for the running handler. The message counts against the caller's quota. Its bytes are added to
+   * the hash of the results later, when it is appended to the topic.
+   */
   #publish(topic: string, value: unknown, options: object | undefined): void {
     const effects = this.#effectsOf('publish');
     const { topics, work } = this.#state;
@@ -436,7 +448,8 @@ export class Executor implements TopicHost {
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    const outcome = { code, message: '', data: frozen }; // it is stored, so `failureText` adds the text at the edge
+    // the outcome is stored, so it has no text; `failureText` adds one when it is shown
+    const outcome = { code, message: '', data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
 
@@ -494,25 +507,27 @@ export class Executor implements TopicHost {
 /** @throws Rejection INVALID_INPUT. */
 function validInputOf({ schema }: Handler, input: unknown): unknown {
   try {
-    // The copy also detaches bytes from the log.
+    // The copy also ensures that byte arrays in the input no longer point into the log buffer.
     return validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
   } catch (error) {
     return reject('INVALID_INPUT', messageOf(error));
   }
 }
 
-/** Empty until the first version has begun. */
+/** Returns the checkpoint at the end of the service's events. It is empty until the first version has begun. */
 export function checkpointOf({ topics }: ServiceState): string {
   const log = topics.all.get(EVENTS_TOPIC)?.log;
   return log === undefined ? '' : checkpointText(log.end);
 }
 
-/** MessagePack has no undefined. */
+/** Builds the value of an event. It omits `data` if that is undefined, because MessagePack can't encode undefined. */
 function eventOf(name: string, data: unknown): object {
   return data === undefined ? { name } : { name, data };
 }
 
-/** All calls share a context, so what changes between them is read by getters. */
+/**
+ * Builds a context for handlers. All calls share one context, so the values that change from call to call are getters.
+ */
 function contextOf(fields: object, getters: Record<string, () => unknown>): object {
   const described = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
   return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(described)));
@@ -526,10 +541,14 @@ function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
 
-/** Leaves the hash of the result in its copier. Encode the result before another handler runs. */
+/**
+ * Wraps a handler's result as a success, and leaves the hash of the result in `resultCopier`. Encode the result before
+ * another handler runs.
+ */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
-    result.then(undefined, () => undefined); // copying it fails, and says why
+    // avoids an unhandled rejection; the copy below refuses a promise, and says why
+    result.then(undefined, () => undefined);
   }
   const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
   return { outcome: { code: null, result: plain }, length: resultCopier.length, hasRun: true };
@@ -544,7 +563,7 @@ function executionOf(thrown: unknown): Execution {
     : { ...refusal('HANDLER_FAILED', messageOf(thrown)), defect: { thrown } };
 }
 
-/** The data of an event or an error. Leaves its length and hash in the copier. */
+/** Validates and copies the data of an event or an error. It leaves the length and the hash of the data in `copier`. */
 function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: string, data: unknown): unknown {
   const schema = schemas.get(name);
   if (schema === undefined) {

@@ -25,11 +25,14 @@ import type { Call } from './request-listener.ts';
 import type { Requests } from './requests.ts';
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
-/** A lag in seconds grows while nothing happens. */
+/** How often the metrics are refreshed while there is a lag. A lag in seconds grows even while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
 const COUNTER_BATCH_COUNT = 32;
-/** A warning comes at the first fraction of a limit. It can come again after the usage was below the second. */
+/**
+ * A warning is given when a usage reaches `WARNING_FRACTION` of its limit. It is given again only after the usage has
+ * fallen below `RELIEF_FRACTION`.
+ */
 const WARNING_FRACTION = 0.8;
 const RELIEF_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
@@ -42,10 +45,10 @@ export class Observer {
   readonly #requests: Requests;
   readonly #tallies = new Map<string, Tally>();
   readonly #warned = new Set<string>();
-  /** Undefined stands for a counter that the driver has refused. */
+  /** The counters, by label. The value is undefined if the driver has refused to add the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
-  /** As last seen. It is 0 until the first version has begun. */
+  /** The feature level as last seen. It is 0 until the first version has begun. */
   #featureLevel = 0;
   #isMatching = false;
   #timer: unknown;
@@ -66,7 +69,7 @@ export class Observer {
 
   run(call: Call, execute: () => Execution): Execution {
     const { clock } = this.#cluster.aeron.platform;
-    // Clients choose names, and must not be able to add counters.
+    // All unknown names are counted as `?`. Clients choose the names of calls, and must not be able to add counters.
     const name =
       this.#requests.rules[call.kind].has(call.name) || (call.kind === 'commands' && isBuiltInCommand(call.name))
         ? call.name
@@ -97,7 +100,9 @@ export class Observer {
   }
 
   /**
-   * Admission takes a call for a costly one until it has a price. An invalid request is cheap, and must not lower that.
+   * Runs a query about topics, and records its duration for admission. Admission assumes that a call is costly until it
+   * has been measured. A failed query is not recorded, because an invalid request is cheap and must not lower that
+   * estimate.
    */
   runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined {
     const { clock } = this.#cluster.aeron.platform;
@@ -111,7 +116,7 @@ export class Observer {
     return outcome;
   }
 
-  /** The counters follow soon. An idle service has no timer. */
+  /** Schedules an update of the counters. The timer is set only after a change, so an idle service has none. */
   onChange(): void {
     this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
   }
@@ -121,7 +126,10 @@ export class Observer {
     this.#cluster.aeron.platform.scheduler.cancel(this.#lagTimer);
   }
 
-  /** All members run each command, and again at a restart. Only the leader's run is recorded. */
+  /**
+   * Runs a call in a tracing span. All members run each command, and run it again at a restart, but only the leader's
+   * run is recorded.
+   */
   #trace(name: string, { traceparent, caller }: Call, execute: () => Execution): Execution {
     const tracer = currentTracer();
     if (tracer === undefined || !hasContext()) {
@@ -129,7 +137,8 @@ export class Observer {
     }
     const { logPosition } = this.#cluster;
     let isLeader = false;
-    // Reading `cluster.role` would weaken the comparison of answers between the members.
+    // `asQuery` runs its function only on the leader. Reading `cluster.role` instead would weaken the comparison of
+    // answers between the members.
     this.#cluster.asQuery(() => (isLeader = true));
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
     return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
@@ -150,7 +159,8 @@ export class Observer {
     try {
       samples = new Map(this.#samples());
     } catch (error) {
-      // A lag is read from a file. If that is damaged, the container knows it, and restarts the member.
+      // Computing a lag reads a file. If the file is damaged, the container already knows and restarts the member, so
+      // that error is not reported here.
       if (!(error instanceof AgentTerminationError)) {
         this.#onFailure(error as Error);
       }
@@ -170,8 +180,9 @@ export class Observer {
   }
 
   /**
-   * Adds and closes counters, so that each sample has one. Callers decide which samples there are. So it waits for the
-   * driver after each batch, or the commands of a snapshot could time out behind those of the counters.
+   * Adds and closes counters, so that each sample has one. Clients can cause many samples, so this works in batches and
+   * waits for the driver after each batch. Otherwise a snapshot's commands to the driver could time out behind the
+   * commands for the counters.
    */
   async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
     const { aeron } = this.#cluster;
@@ -307,7 +318,7 @@ export class Observer {
 }
 
 /**
- * The label of a counter is short, and has only ASCII. Other characters are escaped as in a URL, so names stay
+ * Builds the label of a counter, which must be short and ASCII. Other characters are escaped as in a URL, so names stay
  * distinct.
  */
 function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {

@@ -21,7 +21,10 @@ export interface RequestListener {
   runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
   /** A version or a feature level has begun, a migration has failed, or an operator has held or released the level. */
   onSwitch(isUpgrade: boolean): void;
-  /** An operator has accepted the loss of messages. Backups and repairs ask for them until the next snapshot. */
+  /**
+   * An operator has accepted the loss of messages. Backups and repairs keep asking for the lost messages until the next
+   * snapshot, so a snapshot is due.
+   */
   onLoss?(): void;
   /** A command, a timer or a migration has run. */
   onChange(): void;

@@ -138,8 +138,8 @@ export class Requests {
   }
 
   /**
-   * Resets the disk level, because a Java leader would never report that the disks have space again. If they are still
-   * low, our leader says so in the next entry.
+   * Resets the disk level at each new leadership term, because a Java leader would never report that the disks have
+   * space again. If the disks are still low, a leader of our implementation reports that in the next entry.
    */
   onNewTerm(): void {
     setDiskLevel(this.#dependencies, DISK_OK);

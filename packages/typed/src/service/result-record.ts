@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member records the hash of its results in a mapped file. After a restart, the replay must arrive at the same hash.
- * That finds a changed handler, helper, constant, schema or library.
+ * Records the hash of a member's results in a mapped file. After a restart, the replay of the log must arrive at the
+ * same hash. This detects a changed handler, helper, constant, schema or library.
  *
- * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
+ * The file is not replicated. If the hash were in the log, one faulty leader could stop all members at each replay.
  */
 
 import type { Cluster } from '@aeron/cluster';
@@ -20,7 +20,9 @@ import { messageOf } from '@aeron/services/internal';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
-/** Two slots are written in turn, so that a kill leaves one whole. */
+/**
+ * The file has two slots, which are written in turn. So one slot stays intact if the process is killed during a write.
+ */
 const SLOT_LENGTH = 32;
 const FIRST_SLOT = FORMAT_HEADER_LENGTH;
 const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
@@ -50,7 +52,11 @@ export class ResultRecord {
     }
   }
 
-  /** After each message and timer. @throws AgentTerminationError if the replay has given other results. */
+  /**
+   * Records the hash, or compares it during a replay. Call it after each message and timer.
+   *
+   * @throws AgentTerminationError if the replay has given other results.
+   */
   onEntry(hash: number): void {
     const { logPosition, time } = this.#cluster;
     const expected = this.#expected;
@@ -83,7 +89,8 @@ export class ResultRecord {
 
   #open(): void {
     const { files, mapper } = this.#cluster.aeron.platform;
-    // A member that the others have outvoted replays in order to get other results.
+    // If the other members have outvoted this member's results, the replay is meant to give other results. So the old
+    // record is deleted.
     const wasOutvoted = this.#cluster.wasOutvoted();
     if (files.kind(this.#path) === 'file' && (wasOutvoted || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);
@@ -101,7 +108,11 @@ export class ResultRecord {
   }
 }
 
-/** @param view of the file. */
+/**
+ * Returns the newest record whose checksum is valid, if there is one.
+ *
+ * @param view the contents of the file.
+ */
 export function newestRecord(
   view: DataView,
   path: string,

@@ -1,15 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the timers of a service. Those that need space wait in their order while the disks are low. See ADR 259. */
+/**
+ * Runs the timers of a service. While the disks are low, the timers that need space are postponed, and keep their
+ * order. See ADR 259.
+ */
 import { DISK_LEVEL_TIMER_IDS, DISK_OK, type DiskLevel, deadlineOf } from '@aeron/cluster/internal';
 import type { Execution } from '../machine/budgets.ts';
 import { onTopicsTimer, TOPICS_TIMER_ID } from '../topics/service/topic-timer.ts';
 import type { RequestDependencies } from './executor.ts';
 
-/** It runs the next postponed timers. */
+/** The id of the internal timer that runs the next postponed timers. */
 const RESUME_TIMER_ID = -1;
-/** The leader must be able to stop them again before they have taken the reserve. */
+/**
+ * How many postponed timers run in one log entry. The number is small, so that the leader can stop them again before
+ * they use up the disk reserve.
+ */
 const RESUMED_PER_ENTRY = 8;
-/** A timer whose topic is full runs again after this, and 1 ms for each timer. So the attempts can't flood the log. */
+/**
+ * A timer whose topic is full is retried after this delay, plus 1 ms for each existing timer. So the retries can't
+ * flood the log.
+ */
 const ROOM_WAIT_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
@@ -68,7 +77,8 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
   } else if (execution.waitsForRoom) {
-    // It does not wait in the queue, where one full topic would hold up all timers.
+    // The timer is scheduled again instead of postponed. In the queue of postponed timers, one full topic would hold up
+    // all timers.
     const deadline = deadlineOf(cluster, executor.nowMs + ROOM_WAIT_MS + state.timers.size);
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
+/**
+ * Turns the definition of a service into a `ClusteredService`. It joins the replicated part with the parts that are
+ * local to this member.
+ */
 
 import type { Cluster, ClusteredService } from '@aeron/cluster';
 import { directorySettings, type SupportedLevels } from '@aeron/cluster/internal';
@@ -24,21 +27,30 @@ import { ResultRecord } from './result-record.ts';
 import { NO_VERSION, nextVersion, requireRules } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
-/** The most that a term of 1 MiB allows. */
+/** The longest message that a term length of 1 MiB allows. */
 const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
-/** The default reserve of a node. It stands in if there is none, or if this container has not got that setting. */
+/**
+ * The default disk reserve of a node. It is used if the node has no reserve, or if this container has not been given
+ * that setting.
+ */
 const USUAL_RESERVE_BYTES = 640 * 1024 ** 2;
-/** The header of a list, and the longer `oldestPendingId` that a client may put into its first command. */
+/**
+ * A list may exceed `MAX_LIST_LENGTH` by this much. That covers the header of the list, and the longer
+ * `oldestPendingId` that a client may put into the list's first command.
+ */
 const LIST_SLACK_LENGTH = 192;
 
 const reserveSetting = settingsTable({ storageReserveBytes: directorySettings.rows.storageReserveBytes });
 
 export interface TypedServiceOptions extends MemberCredentials {
-  /** The newest version. A simulation gives each member its own. */
+  /** Returns the newest version of the service. A simulation can give each member a different one. */
   readonly rules: (cluster: Cluster) => Rules;
-  /** Only our own tests set these two: the levels of another build, and a look at the state after each entry. */
+  /**
+   * Only our own tests set these two options. `supportedLevels` imitates the feature levels of another build, and
+   * `onEntry` inspects the state after each entry.
+   */
   readonly supportedLevels?: (cluster: Cluster) => SupportedLevels;
   readonly onEntry?: (state: ServiceState, cluster: Cluster) => void;
   /** Only simulations set it. It sees the tables after each command, timer and migration. */
@@ -57,16 +69,22 @@ export function createTypedService(service: Definition, options: MemberCredentia
 export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let state: ServiceState;
   let requests: Requests;
-  /** Empty if the start has failed. */
+  /** The parts to close when the service ends. Empty if the start has failed. */
   let closeables: readonly { close(): void }[] = [];
-  /** True after a loss, and after an upgrade, whose snapshot lets the next release drop the old rules. */
+  /**
+   * True after an accepted loss of messages, and after an upgrade. The snapshot after an upgrade lets the next release
+   * drop the code of the old version.
+   */
   let isSnapshotDue = false;
   let cluster: Cluster;
   let rules: Rules;
 
   function run(): void {
     const announcer = new Announcer(cluster, state, options);
-    /** A service with `doBackgroundWork` never sleeps, so it has that callback only while there is such work. */
+    /**
+     * Sets `doBackgroundWork`, which requests snapshots and announces versions. A service with that callback never
+     * sleeps, so the callback is set only while there is such work.
+     */
     const planWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
       let requestAtNs = Number.NEGATIVE_INFINITY;
@@ -174,8 +192,10 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
 }
 
 /**
- * @returns undefined for an invalid message. In a long list, one valid command could take many invalid requests into
- * the log.
+ * Decodes a message from a client. An overlong list counts as invalid, because one valid command in it could carry many
+ * invalid requests into the log.
+ *
+ * @returns undefined for an invalid message.
  */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
   const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;

@@ -79,8 +79,8 @@ export class Upgrades {
     if (secret !== scalars.memberSecret || permissionOf(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      // This must not count as a failure of the entry. All answers wait until the members have compared such a
-      // failure, so any client could delay them.
+      // `asQuery` keeps this report from counting as a failure of the entry. All answers wait until the members have
+      // compared such a failure, so any client could otherwise delay the answers.
       cluster.asQuery(() => cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const kept = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };

@@ -3,8 +3,8 @@
  * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
  * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  *
- * A request is invalid if this class would reject it. There is no second list, so a new check can't be forgotten in
- * one.
+ * A request counts as invalid exactly if this class would reject it. There is no separate list of invalid requests, in
+ * which a new check could be forgotten.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -39,16 +39,22 @@ import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.
 import { refusalOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
-/** How often a session may use the log without any right. A caller must be able to connect before it has one. */
+/**
+ * The rate at which a session may add tolerated requests to the log, which need no right. They exist because a caller
+ * must be able to connect before it has any right.
+ */
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
-/** The part of the storage reserve that the consumers of one caller may take, and its other calls too. */
+/**
+ * The fraction of the storage reserve that one caller's consumers may use. The caller's other calls may use the same
+ * amount again.
+ */
 const RESERVE_FRACTION = 1 / 32;
 
 export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 
 const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
-/** These calls about consumers let retention delete. */
+/** The calls about consumers that can free disk space, because they allow retention to delete messages. */
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers clients too often');
 
@@ -56,9 +62,15 @@ const TOO_OFTEN = failure('LIMIT_REACHED', 'this session registers clients too o
 type Verdict =
   /** The caller may make the call. `row` is undefined for a command of the service itself. */
   | { readonly kind: 'entitled'; readonly row: CallRow | undefined; readonly isRepeat: boolean }
-  /** The request needs the log, although its caller may have no right. If it comes too often, it gets `outcome`. */
+  /**
+   * The request must go into the log, although its caller may have no right. If such requests come too often, they are
+   * answered with `outcome` instead.
+   */
   | { readonly kind: 'tolerated'; readonly outcome: Outcome }
-  /** The request needs no entry. A late copy of a command and an announcement get no answer. */
+  /**
+   * The request is answered with `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a command
+   * and for an announcement, which get no answer.
+   */
   | { readonly kind: 'answered'; readonly outcome: Outcome | undefined }
   | { readonly kind: 'query'; readonly request: Request };
 
@@ -72,9 +84,15 @@ export function forgotten(clientId: number): Failure {
 export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #answerQuery: QueryAnswerer;
-  /** For each session, the time at which its tolerated requests so far are paid for. */
+  /**
+   * The rate limiter for tolerated requests. Each such request has a cost in time, and this holds for each session the
+   * time at which all its costs so far are paid off.
+   */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
-  /** The log that callers have added at a full disk. Their consumers must not use up what they need for deleting. */
+  /**
+   * The bytes that each caller has added to the log while the disk is full. Calls of consumers are counted separately,
+   * so that they can't use up the quota that the caller needs to delete data.
+   */
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
   constructor(dependencies: RequestDependencies, answerQuery: QueryAnswerer) {
@@ -87,20 +105,23 @@ export class Validation {
     return fullestOf(consuming.usage(this.#reserveLimit), [other.usage(this.#reserveLimit)]);
   }
 
-  /** The log before a snapshot can be deleted. */
+  /** Resets the quotas of the disk reserve, because the log before a snapshot can be deleted. */
   onSnapshot(): void {
     this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
-  /** Whether a message of the log should not have got there. Then the leader validates the next ones of its caller. */
+  /**
+   * Whether a message in the log should have been refused before it got there. If so, the leader validates the next
+   * messages of that caller.
+   */
   isInvalid(session: ClientSession, message: unknown): boolean {
     for (const { request, verdict } of this.#verdictsOf(session, message)) {
       if (verdict.kind === 'entitled') {
         return false;
       }
       if (request?.type === HELLO) {
-        // A caller that `*` refuses will probably send invalid requests, so its messages are validated from its first
-        // command on.
+        // A caller that the permission `*` refuses will probably send invalid requests. So its hello counts as invalid,
+        // and its messages are validated from its first command on.
         return !(this.#tryPay(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null);
       }
     }
@@ -110,13 +131,13 @@ export class Validation {
   /**
    * Answers the message, unless it has a request that may enter the log.
    *
-   * @param length of the encoded message.
-   * @returns whether it has one.
+   * @param length the length of the encoded message.
+   * @returns true if the message may enter the log, and so has not been answered.
    */
   validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
-    // At a full disk, a list that passes is validated again call by call, and only then takes from the reserve.
+    // At a full disk, a list that passes is validated again call by call. It is charged to the disk reserve only then.
     const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const answers: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, verdict } of this.#verdictsOf(session, message)) {
@@ -133,7 +154,8 @@ export class Validation {
       }
     }
     if (answers.length < count) {
-      return true; // the checks have used up their work, and only the log can answer the rest with NOT_STARTED
+      // the checks have used up their work budget, and only a log entry can answer the rest with NOT_STARTED
+      return true;
     }
     for (const { id, outcome } of answers) {
       replies.answer(session, id, outcome);
@@ -142,7 +164,10 @@ export class Validation {
     return false;
   }
 
-  /** It ends early when the checks have done the most work of one handler. */
+  /**
+   * Yields a verdict for each request of a message. It stops early once the checks have done more than `maxWork`, the
+   * limit for one handler.
+   */
   *#verdictsOf(session: ClientSession, message: unknown) {
     const { executor, state } = this.#dependencies;
     const workEnd = state.work.total + executor.rules.limits.maxWork;
@@ -205,14 +230,18 @@ export class Validation {
         isRepeat: stored !== undefined || hasKey,
       };
     }
-    // A list of short copies must not make the leader send many long answers. Such a caller learns "unknown" instead.
+    // Only a short stored answer is sent again, so that a list of short repeated commands can't make the leader send
+    // many long answers. Otherwise the caller gets the outcome "unknown".
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'answered', outcome: unpacked(stored) };
     }
     return { kind: hasKey ? 'tolerated' : 'answered', outcome: notLogged(outcome) };
   }
 
-  /** A call that needs no free disk still adds to the log, so each client has a quota of the reserve for that. */
+  /**
+   * Decides whether a request is refused while the disk is full. Even a call that needs no free space adds to the log,
+   * so each client has a quota of the disk reserve for such calls.
+   */
   #refusalAtFullDisk(
     session: ClientSession,
     request: Request | undefined,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides which rules apply. A member that lacks them stops, because other rules would give another state. */
+/**
+ * Decides which version of the service's code applies. A member that lacks that version stops, because other code would
+ * give another state.
+ */
 import { AgentTerminationError } from '@aeron/core';
 import {
   type Announcement,
@@ -10,7 +13,7 @@ import {
 } from '@aeron/services/internal';
 import type { ServiceState } from '../state/service-state.ts';
 
-/** The version and the feature level that a member announces. Either is 0 if its code has none that is newer. */
+/** The version and the feature level that a member announces. Each is 0 if the member's code has no newer one. */
 export interface NextVersion {
   readonly fromVersion: number;
   readonly version: number;
@@ -47,14 +50,20 @@ export function announcedVersions({ announcements }: ServiceState): Announcement
   return all.filter(({ version }) => version !== NO_VERSION.version);
 }
 
-/** The highest feature level that all voters have announced; 0 if one has not, or if they disagree on who votes. */
+/**
+ * The highest feature level that all voters have announced. It is 0 if a voter has announced none, or if the
+ * announcements disagree on who the voters are.
+ */
 export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
   const alike = all.filter((other) => other.voterIds.join() === voterIds.join());
   const levels = voterIds.map((id) => alike.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
   return levels.length === 0 ? 0 : Math.min(...levels);
 }
 
-/** An upgrade needs the same announcement from all voters that it names. It does not wait for a standby. */
+/**
+ * Whether all voters that `latest` names have made the same announcement, which an upgrade requires. An upgrade does
+ * not wait for a standby.
+ */
 export function isAgreed(latest: Announcement, all: readonly Announcement[]): boolean {
   const contentOf = ({ voterIds, fromVersion, version, schemaHash, needsActivation }: Announcement): string =>
     JSON.stringify([voterIds, fromVersion, version, schemaHash, needsActivation]);

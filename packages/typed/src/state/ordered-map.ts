@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A map that behaves as a `Map` does, and has ordered indexes. It consists of B-trees that share their nodes with their
- * copies. So no operation takes longer as it grows by more than the logarithm, not even a copy. See ADR 197.
+ * copies. So the time of each operation, even of a copy, grows at most with the logarithm of the size. See ADR 197.
  */
 
 import { fail } from '@aeron/core/internal';
@@ -22,20 +22,26 @@ type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number,
 
 /** Loaders differ in what the default export of a CommonJS module is. */
 const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
-/** When a shorter node is split, V8 does not release the unused part of its arrays, which is more than half. */
+/**
+ * The size of a B-tree node. With smaller nodes, V8 would not release the unused part of a node's arrays after a split,
+ * and that part is more than half.
+ */
 const NODE_SIZE = 128;
 
-/** It never changes. */
+/** A key with its value. An entry is immutable. */
 export interface Entry<Key = TableKey, Value = unknown> {
   readonly key: Key;
   readonly value: Value;
-  /** Rises with each new key. */
+  /** The insertion order. Each new key gets a higher number. */
   readonly order: number;
   /** What the entry takes in the heap, if its map counts that. */
   readonly heapBytes: number;
 }
 
-/** An entry, or a place between entries. Of a place, only the first `fieldCount` fields count. */
+/**
+ * An entry, or a search position between entries. For a search position, only the first `fieldCount` fields are
+ * compared.
+ */
 type Place = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
 type Row = Readonly<Record<string, TableKey>>;
 type Field = { readonly name: string; readonly sign: 1 | -1 };
@@ -70,7 +76,7 @@ export class Index {
     }
   }
 
-  /** For a unique index, the entry of another key that has the same fields. */
+  /** For a unique index, finds an entry with another key whose indexed fields equal those of `value`. */
   findConflict(key: TableKey, value: unknown): Entry | undefined {
     if (!this.spec.isUnique || !this.#covers(value)) {
       return undefined;
@@ -80,8 +86,8 @@ export class Index {
   }
 
   /**
-   * The entries whose first fields are `prefix`, and whose next field is within the bounds. It goes on behind the last
-   * entry that it has returned, so it sees the changes that are made meanwhile.
+   * Iterates over the entries whose first fields equal `prefix`, and whose next field is within the bounds. If the
+   * index changes meanwhile, the iteration continues after the last entry that it has returned, so it sees the changes.
    */
   *range(prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}): Generator<Entry> {
     const { gt, gte, lt, lte, reverse = false } = bounds;
@@ -109,7 +115,11 @@ export class Index {
     }
   }
 
-  /** @param side -1 for the place before the entries of the range, and 1 for that behind them. */
+  /**
+   * Returns the search position at one end of a range.
+   *
+   * @param side -1 for the position before the entries of the range, and 1 for the position after them.
+   */
   #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): Place {
     const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
@@ -134,9 +144,9 @@ export class Index {
 const BY_ORDER: IndexSpec = { fields: [], isUnique: false };
 
 export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<Key, Value>> {
-  /** Whoever adds an index must fill it. */
+  /** The indexes, by name. The code that adds an index must also fill it with the existing entries. */
   readonly indexes = new Map<string, Index>();
-  /** The sum for all entries. */
+  /** The sum of `heapBytes` over all entries. */
   heapBytes = 0;
   #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
   #byOrder = new Index(BY_ORDER);
@@ -165,7 +175,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return before?.value;
   }
 
-  /** What `set` would do. */
+  /** Returns the entries before and after a `set` with these arguments, without changing the map. */
   changeOf(
     key: Key,
     value: Value,
@@ -175,7 +185,10 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++, heapBytes }];
   }
 
-  /** Both entries have the same key. The opposite call undoes it, even if it has changed only some of the trees. */
+  /**
+   * Replaces one entry with another that has the same key. Either may be undefined. A call with swapped arguments
+   * undoes the change, even if it has reached only some of the trees.
+   */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     if (after !== undefined) {
@@ -193,7 +206,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return this.#byOrder.range() as Generator<Entry<Key, Value>>;
   }
 
-  /** The entries as they are now, whatever changes later. */
+  /** Returns the entries as they are now, unaffected by later changes. */
   frozen(): Iterable<readonly [Key, Value]> {
     return pairsOf(this.#byOrder.copy().range() as Iterable<Entry<Key, Value>>);
   }
@@ -211,7 +224,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   }
 }
 
-/** The library needs keys that are identical to themselves, so a boolean stands for NaN. */
+/** Replaces the key NaN with `true`, because the B-tree library needs each key to be equal to itself. */
 function treeKey<Key>(key: Key): Key {
   return Number.isNaN(key) ? (true as Key) : key;
 }
@@ -239,7 +252,10 @@ function comparatorOf(fields: readonly Field[]): (a: Place, b: Place) => number 
   };
 }
 
-/** A total order in which keys are equal if they are the same key of a `Map`, and dates if they have the same time. */
+/**
+ * Compares two values in a total order. Keys are equal if a `Map` treats them as the same key, and dates are equal if
+ * they have the same time.
+ */
 function compareValues(a: TableKey, b: TableKey): number {
   if (typeof a !== typeof b) {
     return typeof a < typeof b ? -1 : 1;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All that a typed service replicates. It changes only in entries of the log. */
+/** The replicated state of a typed service. It changes only while a log entry is applied. */
 
 import {
   DISK_OK,
@@ -49,7 +49,10 @@ import { TableStore } from './tables.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
-/** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
+/**
+ * The heap that one timer takes, in bytes. This covers its entry in the service's trees, and its timer in the consensus
+ * module, which runs in the same process.
+ */
 export const TIMER_LENGTH = 512;
 const copier = new FrozenCopier('state');
 
@@ -75,7 +78,7 @@ const SCALARS = storedForm<Partial<ServiceState['scalars']>>({
 });
 
 export class ServiceState {
-  /** What this member can run. It is not replicated. */
+  /** The feature levels that this member can run. This field is not replicated. */
   readonly supportedLevels: SupportedLevels;
   readonly scalars = {
     /** 0 until the first version has begun. It comes first in a snapshot, because it says how to read the rest. */
@@ -85,9 +88,11 @@ export class ServiceState {
     version: 0,
     /** The schema hash with which the version has begun. */
     schemaHash: '',
-    /** The last version whose migration has failed. It never begins. */
+    /** The last version whose migration has failed. That version never begins. */
     failedVersion: 0,
-    /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
+    /**
+     * A secret that the first leader has chosen. A member's announcement must contain it. Never send it to a client.
+     */
     memberSecret: '',
     /**
      * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
@@ -97,7 +102,7 @@ export class ServiceState {
     diskBytes: 0,
     reserveBytes: 0,
     operatorLimits: {} as LimitInfo['operatorLimits'],
-    /** As the leader of this term has logged it. */
+    /** How full the disks are, as the leader of the current leadership term has logged it. */
     diskLevel: DISK_OK as DiskLevel,
     lastClientId: 0,
     lastTimerId: 0,
@@ -107,14 +112,14 @@ export class ServiceState {
     topicTimerMs: null as number | null,
   };
   readonly work = new Work();
-  /** A migration replaces it. */
+  /** The user's tables. A migration replaces the whole store. */
   tables = new TableStore(this.work);
   readonly clients = new RegisteredClients(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
   readonly topics: Topics;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
-  /** The ids of those that are due and wait for disk space, oldest first. */
+  /** The ids of the timers that are due and wait for disk space, oldest first. */
   readonly postponedTimers = new Set<number>();
   /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
@@ -126,7 +131,7 @@ export class ServiceState {
     this.topics = new Topics(files, this.keys, this.scalars);
   }
 
-  /** Later changes do not show in the result. */
+  /** Returns the chunks of a snapshot of the current state. Later changes do not affect them. */
   snapshot(): Iterable<Uint8Array> {
     const announcements = Array.from(
       this.announcements,
@@ -150,9 +155,10 @@ export class ServiceState {
   }
 
   /**
-   * Adds each row as its chunk arrives, so that no step grows with the state.
+   * Loads a snapshot. It adds each row as its chunk arrives, so no single step gets longer as the state grows.
    *
-   * @param rulesOf is called when the scalars have been read, unless no version has begun.
+   * @param rulesOf returns the code for the snapshot's version. It is called once the scalars have been read, unless no
+   * version has begun.
    */
   load(chunks: Chunks, rulesOf: (scalars: ServiceState['scalars']) => Rules): Promise<void> {
     let rules: Rules | undefined;
@@ -200,7 +206,7 @@ export class ServiceState {
         };
       case 'timers':
         return (timerId, [name, given]: StoredTimer) => {
-          // The copy also detaches bytes from the chunk of the snapshot.
+          // The copy also ensures that byte arrays no longer point into the chunk of the snapshot.
           const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
           this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapBytes);
         };
@@ -233,8 +239,9 @@ function refuseSection(kind: string): never {
   throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
 }
 
-// Makes a repeated command harmless. A client outlives its sessions. Its answers are kept until it says that it has
-// them. A client that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
+// The registry of clients makes a repeated command harmless. A client outlives its sessions, and its answers are kept
+// until it confirms that it has received them. A client that was dropped from the registry is refused, so its commands
+// never run twice. See section 6.3 of Ongaro's thesis.
 
 export interface RegisteredClient {
   readonly identity: string;
@@ -244,7 +251,10 @@ export interface RegisteredClient {
   oldestPendingId: number;
   /** When it was last heard of. */
   timeMs: number;
-  /** A publish with a lower id would break the order of its producer. */
+  /**
+   * The command id of the client's latest publish. A publish with a lower id is refused, because it would break the
+   * order of the client's messages.
+   */
   lastPublishId: number;
   /** The outcomes, with the id of their command as key and as rank. */
   readonly answers: RecordQueue;
@@ -263,9 +273,12 @@ class RegisteredClients {
   readonly #work: Work;
   /** Ordered by last activity, the longest silent client first. */
   readonly #clients = new Map<number, RegisteredClient>();
-  /** The same for each identity, so that finding its silent clients does not visit those of others. */
+  /**
+   * The client ids of each identity, in the same order. So finding an identity's silent clients does not visit the
+   * clients of other identities.
+   */
   readonly #idsByIdentity = new Map<string, Set<number>>();
-  /** The client that was appended last, so it need not move. */
+  /** The client that was appended last. It is already at the end of the order, so its next command need not move it. */
   #last: RegisteredClient | undefined;
 
   constructor(work: Work) {
@@ -300,18 +313,27 @@ class RegisteredClients {
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
     const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
     this.#append(clientId, client);
-    // That bounds the number of clients, and with it the sections of a snapshot.
+    // Each client counts against the quota even without answers. That limits the number of clients, and with it the
+    // number of sections in a snapshot.
     this.quotas.add(identity, QUEUE_LENGTH);
     return client;
   }
 
-  /** It changes nothing. @returns undefined unless identity and secret are those of the client. */
+  /**
+   * Looks up a client, without changing anything.
+   *
+   * @returns undefined unless the identity and the secret match the client's.
+   */
   find(clientId: number, identity: string, secret: number) {
     const client = this.#clients.get(clientId);
     return client?.secret === secret && client.identity === identity ? client : undefined;
   }
 
-  /** A client has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
+  /**
+   * Notes that a client has sent a command, and drops the stored answers that the client has received.
+   *
+   * @returns undefined if the client is unknown.
+   */
   onCommand(clientId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
     const client = this.find(clientId, identity, secret);
     if (client === undefined) {
@@ -323,8 +345,8 @@ class RegisteredClients {
     }
     client.timeMs = nowMs;
     client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
-    // Answers go in the order of their commands. If a client's ids do not rise, some stay longer, and are counted that
-    // long.
+    // Answers are dropped in the order in which they were stored. If a client's command ids do not rise, some answers
+    // stay longer, and count against its quota for that long.
     const { answers } = client;
     const { memoryLength } = answers;
     for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
@@ -336,7 +358,7 @@ class RegisteredClients {
     return client;
   }
 
-  /** @returns what `store` has got. */
+  /** @returns the outcome that was passed to `store` for this command, if it is still kept. */
   answerOf({ answers }: RegisteredClient, id: number): Uint8Array | undefined {
     const record = id > answers.highestRank ? undefined : answers.get(id);
     return record && keyRecordOf(record).outcome;
@@ -349,8 +371,9 @@ class RegisteredClients {
   }
 
   /**
-   * Forgets the longest silent clients: those of anybody that has gone while room is short, then those of this
-   * identity.
+   * If this identity's quota is full, forgets clients, the longest silent first. While memory is crowded, it first
+   * forgets clients of any identity that have been silent for longer than `keyTtlMs`. Then it forgets clients of this
+   * identity until the quota has room.
    */
   trim(identity: string, nowMs: number, { answerMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
@@ -376,7 +399,7 @@ class RegisteredClients {
         return;
       }
       this.#remove(clientId, client);
-      this.#last = undefined; // it must not keep the answers alive
+      this.#last = undefined; // this reference must not keep a forgotten client's answers in memory
       this.quotas.add(client.identity, -QUEUE_LENGTH - client.answers.memoryLength);
     }
   }

@@ -8,11 +8,17 @@ import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
-/** The entry, and its places in the trees, with two indexes. Members can differ in the indexes that refuse nothing. */
+/**
+ * The heap overhead of a row: its entry, and its slots in the trees. This always assumes two indexes, because members
+ * can differ in the indexes that are not unique.
+ */
 const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
-/** Arguments that fill 64 KiB of the stack. V8 needs 40 KiB to compile a function. */
+/**
+ * An argument list that fills 64 KiB of the stack. `change` uses it to test that this much stack is left, because V8
+ * needs 40 KiB to compile a function.
+ */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
 const copier = new FrozenCopier('state');
@@ -43,12 +49,15 @@ export class TableStore {
     this.work = work;
   }
 
-  /** The tables with these names, as handlers get them. Tables that no version names keep their rows. */
+  /**
+   * Returns the tables with these names, in the form in which handlers get them. A table that no version names any more
+   * keeps its rows.
+   */
   view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
     return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
   }
 
-  /** Later changes of either store do not show in the other. */
+  /** Returns an independent copy. Later changes to either store do not affect the other. */
   copy(): TableStore {
     const copy = new TableStore(this.work);
     copy.heapBytes = this.heapBytes;
@@ -58,7 +67,10 @@ export class TableStore {
     return copy;
   }
 
-  /** Drops the indexes that are not declared so, and adds those of empty tables. `buildIndexes` adds the others. */
+  /**
+   * Drops each index that `specs` lacks or defines differently, and creates the indexes of empty tables. `buildIndexes`
+   * creates the indexes of tables that have rows.
+   */
   declare(specs: TableSpecs): void {
     for (const [tableName, indexSpecs] of specs) {
       const { indexes, size } = this.#table(tableName).rows;
@@ -82,7 +94,10 @@ export class TableStore {
     }
   }
 
-  /** Sorted, because the order in which tables were created depends on the snapshot that was loaded. */
+  /**
+   * Returns the tables for a snapshot. They are sorted by name, because the order in which tables were created depends
+   * on the snapshot that the member has loaded.
+   */
   sections(): Section[] {
     return [...this.#tables.keys()].sort().map((name) => [['table', name], this.#table(name).rows.frozen()]);
   }
@@ -106,7 +121,10 @@ export class TableStore {
     }
   }
 
-  /** A recursion without end must run out of stack here, because within a change that would damage the trees. */
+  /**
+   * Applies one change, and adds it to the undo log. It regularly probes the stack first, so that a handler's endless
+   * recursion overflows there. An overflow in the middle of a change would damage the trees.
+   */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
     if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
       Reflect.apply(Number.isNaN, undefined, STACK_PROBE);
@@ -137,7 +155,7 @@ export class TableStore {
   }
 }
 
-/** It has the methods of `Table`. */
+/** Implements the interface `Table`, which handlers use. */
 class ManagedTable {
   readonly rows: Rows;
   readonly #store: TableStore;

@@ -18,7 +18,7 @@ import type { MemberCredentials } from '../service/announcer.ts';
 import { serviceOfRules } from '../service/typed-service.ts';
 import type { TableStore } from '../state/tables.ts';
 
-/** Fits the messages of the simulation's short terms. */
+/** A batch of this length fits into one message at the simulation's short term length. */
 const BATCH_LENGTH = 4096;
 const WAIT_MS = 60_000;
 const MAX_STEP_PAUSE_MS = 100;
@@ -71,7 +71,7 @@ export function simulateService<S extends Shape>(
   const violated = new Promise<never>((_, reject) => {
     onViolation = reject;
   });
-  violated.catch(() => undefined); // the script may not have begun
+  violated.catch(() => undefined); // avoids an unhandled rejection if the script has not begun yet
   const onChange = (tables: TableStore, version: number): void => {
     try {
       invariant?.(tables.view(service.rules.tables.keys()) as never, version);

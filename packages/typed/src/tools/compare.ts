@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `compare`: whether new code gives the results of a real log, and whether its migrations work on the real rows.
+ * The command `compare`. It checks whether new code gives the same results for a real log, and whether the new code's
+ * migrations work on the real rows.
  */
 
 import type { Cluster } from '@aeron/cluster';
@@ -58,7 +59,11 @@ export async function compare(call: TypedToolCall, [newPath = '', deployedPath]:
   });
 }
 
-/** @returns undefined if both have done the same for this entry. */
+/**
+ * Describes the first difference between the deployed and the new code for one log entry.
+ *
+ * @returns undefined if both have done the same.
+ */
 function differenceOf(
   before: readonly PastCall[],
   after: readonly PastCall[],
@@ -85,7 +90,11 @@ function differenceOf(
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
 }
 
-/** @returns lines to append, or an empty text. */
+/**
+ * Describes the first row that differs between the two services.
+ *
+ * @returns lines to append to the report, or an empty text if no row differs.
+ */
 function firstDifferentRow(deployed: ReplayedService, service: ReplayedService): string {
   const [before, after] = [deployed, service].map(({ state }) => state.tables.view(service.rules.tables.keys()));
   for (const [name, table] of Object.entries(after ?? {})) {

@@ -33,7 +33,8 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
       }
       return service.cluster.logPosition;
     };
-    // It goes on behind the last position, up to the next hash that shows whether this is the right code.
+    // The replay continues past the requested position, up to the next stored hash. That hash shows whether this is the
+    // code that the cluster ran.
     for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
       if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
@@ -56,7 +57,10 @@ export async function inspect(call: TypedToolCall, args: readonly string[]): Pro
   });
 }
 
-/** Consumers of topics call all the time, so their calls are shown only by name. */
+/**
+ * Whether a call is shown. Consumers of topics make built-in calls all the time, so those calls, except for publishes,
+ * are shown only if `names` lists them.
+ */
 function isWanted(name: string, names: readonly string[]): boolean {
   return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
 }
@@ -84,7 +88,7 @@ function printTables({ print }: ClusterToolCall, service: ReplayedService, names
   }
 }
 
-/** The values of an application keep their own form, in which a bigint is always a string. */
+/** Wraps application data for JSON output, so that `jsonOf` formats it. In that format, a bigint is always a string. */
 function plainData(info: object): object {
   return { toJSON: () => JSON.parse(jsonOf(info)) };
 }
@@ -133,11 +137,12 @@ export function jsonOf(value: unknown): string {
   });
 }
 
-// The log has no results. But each snapshot has their hash, and a member records the latest one.
+// The code below checks that a replay gives the results that the cluster had. The log has no results. But each snapshot
+// has the hash of the results, and a member records the latest hash in a file.
 
 export interface Contradiction {
   readonly text: string;
-  /** The snapshot that has other results, if it was one. */
+  /** The snapshot whose hash differs. Undefined if the differing hash is the one that the member has recorded. */
   readonly snapshot: ReplayStart | undefined;
 }
 
@@ -173,7 +178,7 @@ export class Evidence {
   }
 }
 
-/** The scalars come first, so the rest of the snapshot is not read. */
+/** Reads the hash of the results from a snapshot. The scalars come first, so the rest of the snapshot is not read. */
 async function resultHashOf({ readSnapshot }: ReplayStart): Promise<number | undefined> {
   let hash: number | undefined;
   const found = new Error('the hash is found');

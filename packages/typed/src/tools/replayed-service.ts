@@ -34,7 +34,7 @@ import { ServiceState } from '../state/service-state.ts';
 
 const timeUnitName = enumNames(ClusterTimeUnit);
 const NO_EGRESS = { send: () => undefined } as unknown as SessionEgress;
-/** Signals and output get their turn after this many entries. */
+/** The replay yields to the event loop after this many entries, so that signals and output are handled. */
 const ENTRIES_PER_TURN = 2000;
 
 export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isRepeated'> {
@@ -62,7 +62,8 @@ export async function importRules(call: ClusterToolCall, path: string): Promise<
 }
 
 /**
- * Whether `other` is an earlier link of the chain that has led to `rules`, or the same. Modules may export those, too.
+ * Whether `other` is `rules` itself, or an earlier step in the chain of definitions that has led to `rules`. A module
+ * may export such earlier steps too.
  */
 function follows(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
@@ -77,7 +78,7 @@ function follows(rules: Rules, other: Rules): boolean {
   );
 }
 
-/** Gives `act` a function that starts services, and deletes their files afterwards. */
+/** Runs `act` with a function that starts replayed services. It deletes the files of those services afterwards. */
 export async function withServices<Result>(
   call: ClusterToolCall,
   act: (start: (rules: Rules, at: ReplayStart) => Promise<ReplayedService>) => Promise<Result>,
@@ -91,7 +92,8 @@ export async function withServices<Result>(
     return service.start(rules, at);
   };
   const run = () => act(start);
-  // The module of the service may have set up tracing, and past calls must not reach the collector again.
+  // The service's module may have set up tracing. The replay runs in a span that is not recorded, so that past calls do
+  // not reach the collector again.
   const tracer = hasContext() ? currentTracer() : undefined;
   try {
     return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());

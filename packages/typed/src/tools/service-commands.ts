@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `set-limit`, `hold-feature-level` and `finalize-feature-level`. The tool is a client of the typed service, through
- * the media driver of the member, and so has its key.
+ * The commands `set-limit`, `hold-feature-level` and `finalize-feature-level`. The tool connects to the typed service
+ * as a client. It uses the member's media driver, and so has the member's security key.
  */
 
 import { ClusterClient } from '@aeron/cluster/client';
@@ -40,7 +40,11 @@ export function holdFeatureLevel(call: ClusterToolCall, isHeld: boolean): Promis
   });
 }
 
-/** @param method does the same in a program. */
+/**
+ * Connects to the service, and runs `use`.
+ *
+ * @param method the client method that does the same as the command. The error names it if the tool can't authenticate.
+ */
 function withService(call: ClusterToolCall, method: string, use: (calls: Calls) => Promise<void>): Promise<number> {
   const { platform, signal } = call;
   return withNode(call, async (node) => {

@@ -48,14 +48,16 @@ export class Gate {
     if (proxies.length > 0 && tls === undefined && !this.#isProxy(socket.remoteAddress)) {
       return forbidden(`a gateway without TLS serves only its proxies: address=${socket.remoteAddress}`);
     }
-    // A web page can point its own name at 127.0.0.1, and is then of the same origin.
+    // Prevents DNS rebinding: a web page can point its own host name at 127.0.0.1, and would then pass the origin
+    // check.
     if (!needsTokens && !isLoopback(host.replace(/:\d+$/, ''))) {
       return forbidden(`a gateway without tokens answers only to localhost: host=${host}`);
     }
     if (!needsTokens && PROXY_HEADERS.some((name) => name in headers)) {
       return forbidden('a gateway without tokens serves no proxy. Declare it in proxies (--gateway-proxies)');
     }
-    // A browser sends no origin for an image, a script or a frame.
+    // A browser sends no `Origin` header for an image, a script or a frame. Then `Sec-Fetch-Site` tells whether the
+    // request comes from another site.
     const isAllowed =
       origin === undefined
         ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
@@ -65,7 +67,10 @@ export class Gate {
       : forbidden(`this web page may not use the gateway: origin=${origin}. Add it to origins (--gateway-origins)`);
   }
 
-  /** A proxy adds the address of its client to the end of the list. That decides turns, and never rights. */
+  /**
+   * Returns the client's network. Behind a known proxy, it uses the last address in `X-Forwarded-For`, which the proxy
+   * has added. The network is only used for fair scheduling, and never for rights.
+   */
   networkOf({ headers, socket }: IncomingMessage, line: Line): string {
     const client = headers['x-forwarded-for']?.toString().split(',').at(-1)?.trim() ?? '';
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : line.network;
@@ -76,7 +81,9 @@ export class Gate {
   }
 }
 
-/** A WebSocket or an HTTP request, with all that it holds of the gateway. */
+/**
+ * A WebSocket or an HTTP request. It tracks the gateway's resources that it holds, and releases them when it closes.
+ */
 export abstract class Visit implements Bearer {
   readonly address: string;
   readonly network: string;
@@ -113,7 +120,12 @@ export abstract class Visit implements Bearer {
     return pass;
   }
 
-  /** Counts bytes in memory for the caller. @param length negative to give back. @throws CallError LIMIT_REACHED. */
+  /**
+   * Counts bytes in memory against the caller's quota.
+   *
+   * @param length the number of bytes. A negative number releases bytes.
+   * @throws CallError LIMIT_REACHED.
+   */
   hold(length: number): void {
     if (this.caller !== undefined && length !== 0 && this.#line.requests.has(this)) {
       this.gate.buffers.add(this.caller, length);
@@ -121,7 +133,7 @@ export abstract class Visit implements Bearer {
     }
   }
 
-  /** Gives all back. Idempotent. */
+  /** Releases all resources that this visit holds. Idempotent. */
   onClose(): void {
     this.hasEnded = true;
     this.hold(-this.#heldBytes);

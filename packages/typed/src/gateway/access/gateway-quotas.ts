@@ -6,7 +6,10 @@
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import { refusal } from './refusal.ts';
 
-/** A caller may hold three times what it leaves free: three quarters alone, and the next as much of the rest. */
+/**
+ * A caller may hold three times as much as remains free. So a single caller can take three quarters of the limit, and
+ * the next caller three quarters of the rest.
+ */
 const HELD_PER_FREE = 3;
 
 export class GatewayQuotas {
@@ -20,7 +23,12 @@ export class GatewayQuotas {
     this.#limit = limit;
   }
 
-  /** @param amount negative to give back. @throws CallError LIMIT_REACHED, and has then added nothing. */
+  /**
+   * Adds to the amount that a caller holds.
+   *
+   * @param amount negative to release.
+   * @throws CallError LIMIT_REACHED, in which case nothing is added.
+   */
   add(caller: string, amount: number): void {
     const held = (this.#held.get(caller) ?? 0) + amount;
     if (amount > 0 && held > HELD_PER_FREE * (this.#limit - this.#total - amount)) {
@@ -66,7 +74,10 @@ export class OpenRate {
   }
 }
 
-/** Runs the tasks of each name one after the other, so that a flood waits behind itself. */
+/**
+ * Keeps one queue for each name, and runs the tasks of a queue one after the other. So a flood of tasks delays only the
+ * tasks with the same name.
+ */
 export class Queues {
   readonly #last = new Map<string, Promise<unknown>>();
 

@@ -7,7 +7,10 @@ import { type OnError, refusal, warning } from './refusal.ts';
 import { Watched } from './watched.ts';
 
 const REFRESH_MS = 60_000;
-/** Anybody can name an unknown key, and must not be able to flood the provider by that. */
+/**
+ * The shortest time between two fetches of the keys. Anybody can cause a fetch with a token that names an unknown key,
+ * and must not be able to flood the provider that way.
+ */
 const COOLDOWN_MS = 5000;
 
 export interface ProviderKeys {
@@ -24,7 +27,10 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
   return { find: (header, token) => file.value(header, token), check: () => file.check(onError) };
 }
 
-/** The library fetches only when it is told to. So the known keys stay in use while the provider is down. */
+/**
+ * Fetches the keys from a URL. The library's own cache never expires, and only this function triggers a reload. So the
+ * known keys stay in use while the provider is down.
+ */
 function fetchedKeys(url: string, onError: OnError): ProviderKeys {
   const never = Number.POSITIVE_INFINITY;
   const keys = createRemoteJWKSet(new URL(url), { cacheMaxAge: never, cooldownDuration: never });

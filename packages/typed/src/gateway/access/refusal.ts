@@ -14,7 +14,10 @@ export function warning(text: string): Error {
   return new AeronError('CLUSTER', text, { category: 'WARN' });
 }
 
-/** Any other error is a fault of the gateway. The operator gets its text, and the client does not. */
+/**
+ * Returns a `CallError` unchanged. Any other error is a fault of the gateway: it is reported to the operator, and the
+ * client gets an error without its text.
+ */
 export function asCallError(thrown: unknown, onError: OnError): CallError {
   if (thrown instanceof CallError) {
     return thrown;

@@ -1,29 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the TCP connections. One that no caller uses is spare: it has a deadline, and it makes room for a new one. If
- * a full gateway refused the new one instead, silent connections could keep everybody out. See ADR 284.
+ * Limits the number of TCP connections. A connection that no caller uses is called spare. A spare connection has a
+ * deadline, and a full gateway closes one to make room for a new connection. If the gateway refused the new connection
+ * instead, silent connections could keep everybody out. See ADR 284.
  */
 import type { Socket } from 'node:net';
 import { parseIpAddress } from '@aeron/codecs/internal';
 import { GATEWAY_LIMITS } from '../plan/limits.ts';
 
-/** The HTTP server announces the idle time, and ends a connection itself soon after it. */
+/**
+ * Added to the idle time. The HTTP server announces the idle time to the client and closes the connection soon after
+ * that time, so our own deadline comes a little later.
+ */
 const IDLE_SLACK_MS = 5000;
 
 export interface Line {
   readonly key: string;
   readonly socket: Socket;
   readonly network: string;
-  /** Its requests that have no answer yet, with or without a caller. */
+  /** The requests on this connection that have no answer yet, whether or not their caller is known. */
   readonly requests: Set<{ onClose(): void }>;
   useCount: number;
   deadlineMs: number;
 }
 
-/** A TLS socket has no public link to its TCP socket, but has the same addresses. */
+/**
+ * Identifies a connection by its addresses. A TLS socket has no public link to its TCP socket, but both have the same
+ * addresses.
+ */
 const keyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 
-/** One host has all IPv6 addresses that share the first 64 bits. */
+/**
+ * Returns the network of an address: an IPv4 address itself, or the first 64 bits of an IPv6 address. A single host can
+ * use all IPv6 addresses that share those bits.
+ */
 export function networkOf(address: string): string {
   return address.includes('.') ? address : (parseIpAddress(address)?.subarray(0, 8).join() ?? '');
 }
@@ -31,14 +41,18 @@ export function networkOf(address: string): string {
 export class Sockets {
   readonly #maxCount: number;
   readonly #lines = new Map<string, Line>();
-  /** By network, oldest first. */
+  /** The spare connections of each network, oldest first. */
   readonly #spare = new Map<string, Set<Line>>();
 
   constructor(maxCount: number) {
     this.#maxCount = maxCount;
   }
 
-  /** @returns false if another connection had to make room. */
+  /**
+   * Registers a new connection.
+   *
+   * @returns false if the limit was reached, and a spare connection was closed to make room.
+   */
   add(socket: Socket): boolean {
     if (socket.remoteAddress === undefined) {
       socket.destroy(); // the peer has reset it already
@@ -52,7 +66,7 @@ export class Sockets {
     this.#addSpare(line, GATEWAY_LIMITS.arrivalMs);
     socket.on('close', () => {
       this.#drop(line);
-      // Node tells a pipelined request nothing of this.
+      // Node does not tell a pipelined request that its socket has closed.
       line.requests.forEach((request) => void request.onClose());
     });
     if (this.#lines.size <= this.#maxCount) {

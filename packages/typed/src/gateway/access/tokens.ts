@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Says which caller a token names, and ends what a token has opened when it expires or is revoked. See ADR 283. */
+/**
+ * Finds the caller that a token names. When a token expires or is revoked, it ends the connections and requests that
+ * use the token. See ADR 283.
+ */
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { BlockList, isIPv6 } from 'node:net';
 import { isName } from '@aeron/base/internal';
@@ -13,13 +16,21 @@ import { type ProviderKeys, providerKeys } from './provider-keys.ts';
 import { asCallError, type OnError, refusal, warning } from './refusal.ts';
 import { Watched } from './watched.ts';
 
-/** The name of a key has no colon. */
+/**
+ * The prefix for the users of an identity provider. The name of a key has no colon, so the two kinds of names can't
+ * collide.
+ */
 const USER_PREFIX = 'user:';
-/** None of these has a shared secret, for which a public key could be mistaken. */
+/**
+ * The accepted signature algorithms. None uses a shared secret, so a public key can't be mistaken for such a secret.
+ */
 const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
-/** The clock of an issuer may be ahead. This is for `nbf` alone: the expiry is exact. */
+/** How far the clock of an issuer may be ahead. This applies only to the claim `nbf`. The expiry is checked exactly. */
 const CLOCK_TOLERANCE_S = 60;
-/** A check takes some turns of the event loop. One at a time would be too slow for a crowd behind one address. */
+/**
+ * How many signatures are checked concurrently for one network. A check takes several turns of the event loop, so one
+ * at a time would be too slow for many clients behind one address.
+ */
 const CHECKS_PER_NETWORK = 8;
 const MAX_CACHED_COUNT = 1024;
 
@@ -30,15 +41,17 @@ export interface Pass {
   /** In ms since 1970. */
   readonly expiresMs: number;
   readonly id?: string | undefined;
-  /** The public key in the peers file. Undefined for a token of the identity provider. */
+  /**
+   * The public key in the peers file whose holder has signed the token. Undefined for a token of the identity provider.
+   */
   readonly key?: string | undefined;
 }
 
 /** A WebSocket, or an HTTP request. */
 export interface Bearer {
-  /** The other end of the socket. */
+  /** The remote address of the socket. */
   readonly address: string;
-  /** Whose turn the check of a signature takes. */
+  /** The client's network. The check of a signature waits in the queues of this network. */
   readonly network: string;
   readonly hasEnded: boolean;
   end(reason: CallError): void;
@@ -56,10 +69,13 @@ export class Tokens {
   readonly #revoked: Watched<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
   readonly #bearers = new Map<Bearer, Pass>();
-  /** By network, so that a flood of false tokens waits behind itself. */
+  /**
+   * The queues of signature checks. Each network has its own, so a flood of forged tokens delays only the network that
+   * sends it.
+   */
   readonly #turns = new Queues();
   #checkCount = 0;
-  /** A new map replaces it when keys change. */
+  /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
   #cache = new Map<string, Pass>();
 
   /** @throws ConfigurationError. */
@@ -80,7 +96,8 @@ export class Tokens {
   }
 
   /**
-   * Checks a token, and watches it until `release`. A further token of the bearer replaces it.
+   * Checks a token, and keeps watching it for expiry and revocation until `release`. If the bearer already has a token,
+   * the new token replaces it.
    *
    * @throws CallError UNAUTHENTICATED or UNAVAILABLE.
    */
@@ -111,7 +128,9 @@ export class Tokens {
     this.#bearers.delete(bearer);
   }
 
-  /** Call it every second. */
+  /**
+   * Looks for changed keys and revocations, and ends each bearer whose token is no longer valid. Call it every second.
+   */
   check(): void {
     this.#revoked?.check(this.#onError);
     const hasNewProviderKeys = this.#providerKeys?.check();
@@ -132,7 +151,7 @@ export class Tokens {
     }
   }
 
-  /** All that can change after the signature was checked. */
+  /** Checks everything that can change after the signature was verified, such as expiry and revocation. */
   #problemOf({ token, caller, expiresMs, id = '', key }: Pass, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
       return 'the token has expired';
@@ -160,7 +179,7 @@ export class Tokens {
       while (!bearer.hasEnded) {
         const cache = this.#cache;
         const pass = cache.get(token) ?? (await this.#verify(token));
-        // Otherwise its key may have been removed meanwhile.
+        // If the cache was replaced during the check, the token's key may have been removed, so the loop checks again.
         if (cache === this.#cache) {
           if (cache.size >= MAX_CACHED_COUNT) {
             cache.clear();
@@ -190,7 +209,10 @@ export class Tokens {
     }
   }
 
-  /** The peers file names the caller, so nothing that the holder of a key signs can make it another. */
+  /**
+   * Verifies a token that was signed with a key from the peers file. The caller's name comes from that file, not from
+   * the token, so the holder of a key can't pose as another caller.
+   */
   async #verifyByKey(token: string, key: string): Promise<Pass> {
     const entry = this.#peers?.value.get(key);
     if (entry === undefined) {
@@ -212,7 +234,7 @@ export class Tokens {
     const expected = { issuer, audience, algorithms: ALGORITHMS, clockTolerance: CLOCK_TOLERANCE_S };
     const { payload } = await jwtVerify(token, this.#providerKeys.find, expected);
     const name = payload[claim];
-    // A name must fit a line of the file of revocations, and of a log.
+    // A name must be usable within one line of the revocation file, and of a log.
     if (typeof name !== 'string' || !isName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
       throw unauthenticated(`the token has no usable name: claim=${claim}`);
     }
@@ -223,7 +245,10 @@ export class Tokens {
   }
 }
 
-/** A line names a caller, an id or a token. It counts with and without its comment, because a name may have a `#`. */
+/**
+ * Parses the revocation file. Each line names a caller, a token id or a token. A line is added both with and without
+ * its trailing comment, because a name may contain `#`.
+ */
 function parseRevocations(text: string): Set<string> {
   refuseNewer(FORMATS.revocations, versionOfText(FORMATS.revocations, text));
   const lines = text.split('\n').map((line) => line.trim());
@@ -231,7 +256,12 @@ function parseRevocations(text: string): Set<string> {
   return new Set(names.flatMap((name) => (name === '' ? [] : [name, signedPartOf(name) || name])));
 }
 
-/** The holder of a token can write its signature in another way. @returns '' unless the text has three parts. */
+/**
+ * Returns a token without its signature. Revocations compare only this part, because the holder of a token can write
+ * the signature in another way.
+ *
+ * @returns '' unless the text has three parts.
+ */
 function signedPartOf(token: string): string {
   return /^[^.]+\.[^.]+\.(?=[^.]+$)/.exec(token)?.[0] ?? '';
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keys, certificates and revocations change while a gateway runs. */
+/** Reloads the files with keys, certificates and revocations, which can change while a gateway runs. */
 import { readFileSync, statSync } from 'node:fs';
 import { ConfigurationError } from '@aeron/base/internal';
 import { messageOf } from '@aeron/services/internal';
@@ -7,7 +7,10 @@ import { type OnError, warning } from './refusal.ts';
 
 const MAX_FILE_LENGTH = 4 * 1024 ** 2;
 
-/** What some files say. It compares their texts, because mounted secrets change without a usable event or time. */
+/**
+ * A value that is parsed from files, and parsed again when they change. It detects a change by comparing the texts,
+ * because mounted secrets change without a usable event or modification time.
+ */
 export class Watched<Value> {
   value: Value;
   readonly #paths: readonly string[];
@@ -28,12 +31,17 @@ export class Watched<Value> {
     }
   }
 
-  /** Reports a problem once, when it appears. @returns whether the value has changed. */
+  /**
+   * Reads the files again. It reports each problem only once, when the problem appears.
+   *
+   * @returns whether the value has changed.
+   */
   check(onError: OnError): boolean {
     try {
       const texts = this.#paths.map(readText);
       const text = texts.join();
-      // A text that differs at once was read in the middle of a change.
+      // The files are read twice. If the two texts differ, the files are being written, so the change is ignored for
+      // now.
       const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
       if (hasChanged) {
         this.value = this.#parse(...texts);

@@ -22,8 +22,9 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * These carry records, or belong to a session, which all requests of a caller share and no other gateway knows. The
- * routes for topics and work use them. A call that has a `reader` is left out for the same reason.
+ * The built-in calls that get no route of their own. They carry records, or they belong to a session. Over HTTP, all
+ * requests of a caller share one session, and no other gateway knows it. The routes for topics and work use these calls
+ * internally. A call with a field `reader` also belongs to a session, so it gets no route either.
  */
 const WITHOUT_ROUTE: readonly string[] = [
   'hello',
@@ -38,7 +39,7 @@ const WITHOUT_ROUTE: readonly string[] = [
   'aeron.finish',
 ];
 const REQUEST_TYPES: Partial<Record<BuiltInName, number>> = { status: STATUS, activate: ACTIVATE, setLimit: SET_LIMIT };
-/** Only fields whose default can do no harm have one. */
+/** The defaults for fields that a request omits. A field has a default only if that value can do no harm. */
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   after: '',
   maxBytes: BATCH_LENGTH,
@@ -119,7 +120,10 @@ function infoOf(kind: 'commands' | 'queries', { name, input }: CallDescription) 
   } as const;
 }
 
-/** One spelling for each part of a path, without the characters that mean something to the router. */
+/**
+ * Encodes one segment of a path. Each text has exactly one encoding, which has no characters that are special to the
+ * router.
+ */
 export function encodeSegment(text: string): string {
   return encodeURIComponent(text).replaceAll('*', '%2A');
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One ordinary client for each caller that uses HTTP. It reaches the relay through a pipe, as a WebSocket does. */
+/**
+ * Keeps one ordinary client for each caller that uses HTTP. Such a client reaches the relay through an in-process pipe,
+ * which takes the place of a WebSocket.
+ */
 import { AeronError, isAeronError } from '@aeron/base/internal';
 import {
   CallError,
@@ -17,7 +20,7 @@ import { type OnError, refusal } from '../access/refusal.ts';
 import type { Entrance } from '../relay/relay-dependencies.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
-/** Longer than an election. */
+/** The timeout for connecting. It is longer than an election takes. */
 const CONNECT_MS = 15_000;
 const IDLE_MS = 60_000;
 const MAX_IDLE_COUNT = 1000;
@@ -37,12 +40,13 @@ export class Clients {
   readonly #entrance: Entrance;
   readonly #host: ClientHost;
   readonly #entries = new Map<string, Entry>();
-  /** Since when a caller has no request, oldest first. */
+  /** For each caller without a running request, the time at which it became idle. Oldest first. */
   readonly #idleMs = new Map<string, number>();
 
   constructor(entrance: Entrance, onError: OnError) {
     this.#entrance = entrance;
-    // Each of thousands of clients would report a restore. The requests that it ends get their own errors.
+    // A restore of the cluster is not reported here, because each of thousands of clients would report it. The requests
+    // that the restore ends get their own errors.
     this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
   }
 
@@ -54,7 +58,8 @@ export class Clients {
     try {
       return await run(await entry.opened);
     } catch (error) {
-      // A transport whose caller the cluster has refused never connects again.
+      // After the cluster has refused the caller, this transport never connects again. Forget it, so that the next
+      // request opens a new one.
       if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
         this.#forget(caller);
       }
@@ -91,7 +96,8 @@ export class Clients {
     const opened = openGatewayTransport(plan).then(
       (transport) => {
         signal.addEventListener('abort', () => void transport.close());
-        // It registers with its first command, so a caller that only reads costs the service no memory.
+        // The client registers with the service only at its first command, so a caller that only reads costs the
+        // service no memory.
         return { transport, link: new TopicLink(transport, new Calls(transport)) };
       },
       (error) => {
@@ -105,7 +111,10 @@ export class Clients {
   }
 }
 
-/** Neither end may be called back while it sends, so all that goes to the client waits for a microtask. */
+/**
+ * Connects a client to the relay within this thread. Neither end may be called back while it is sending, so every
+ * delivery to the client is deferred to a microtask.
+ */
 function pipeTo(entrance: Entrance, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The status and the body with which HTTP tells an error. */
+/** The HTTP status and the body for each error. */
 import { CallError, type CallErrorCode } from '@aeron/services/internal';
 import { textOf } from '../access/refusal.ts';
 import { toJson } from './json.ts';
 
-/** For the errors that a service declares. */
+/** The HTTP status for the errors that a service declares. */
 export const DECLARED_STATUS = 422;
 
 export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
@@ -41,7 +41,7 @@ export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
   DISK_FULL: 507,
 };
 
-/** A mistake for which HTTP has a more exact status than our code has. */
+/** An invalid request for which HTTP has a more specific status than the one that `INVALID_INPUT` maps to. */
 export class RequestError extends CallError {
   readonly status: number;
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows a topic as server-sent events. A stream is a connection of its own to the relay, with one read at a time. So
- * a slow reader holds only what is being written to it. A read can simply be sent again, so it needs none of the
- * ordinary client, which would double the memory of a stream. See ADR 285.
+ * Follows a topic as server-sent events. Each stream has its own connection to the relay, and sends one read at a time.
+ * So a slow reader holds only the memory of the data that is being written to it. A stream does not use the ordinary
+ * client, which would double its memory. It does not need that client, because a read can simply be sent again. See ADR
+ * 285.
  */
 import { fail } from '@aeron/base/internal';
 import {
@@ -29,9 +30,12 @@ import type { Exchange } from './exchange.ts';
 import { pageOf } from './messages.ts';
 import type { Wanted } from './route.ts';
 
-/** Short messages take many times their length as JSON, and a stream writes all that one read brings. */
+/**
+ * The most bytes of one read. This is small, because a stream writes the whole result of a read at once, and short
+ * messages grow many times longer as JSON.
+ */
 const READ_LENGTH = 32 * 1024;
-/** Proxies end a response that is silent for a minute. */
+/** The interval of heartbeats. They are needed because proxies end a response that is silent for a minute. */
 const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 1000;
 const REPAIR_WAIT_MS = 100;
@@ -43,7 +47,7 @@ export class EventStream implements Peer {
   readonly #connection: Connection;
   readonly #wanted: Wanted;
   readonly #heartbeat: NodeJS.Timeout;
-  /** Undefined until the first answer. */
+  /** Where the next read begins. Undefined until the first answer. */
   #place: Place | undefined;
   #readId = 0;
   /** Whether the next read waits for the socket, or for a repair. */
@@ -58,7 +62,7 @@ export class EventStream implements Peer {
   }
 
   send(frame: Uint8Array): void {
-    // The relay must not be called before this returns.
+    // The frame is handled later, because the relay must not be called back before `send` returns.
     queueMicrotask(() => {
       try {
         this.#onFrame(frame);
@@ -69,7 +73,7 @@ export class EventStream implements Peer {
   }
 
   pause(): void {
-    // It never has more than one request.
+    // There is nothing to pause, because a stream never has more than one request open.
   }
 
   resume(): void {
@@ -104,7 +108,8 @@ export class EventStream implements Peer {
   readonly #read = (): void => {
     const { topic, from, only } = this.#wanted;
     const place = this.#place;
-    // The first read never waits, so a refusal still gets its status. It is short, because it is not shared.
+    // The first read never waits for messages, so a refusal can still be sent as an HTTP status. That read is kept
+    // short, because the gateway does not share it with other readers.
     const [reader, maxBytes] = place === undefined ? [null, 0] : [1, READ_LENGTH];
     const input = { topic, from: place ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({
@@ -151,6 +156,7 @@ export class EventStream implements Peer {
 function eventsOf(topic: string, result: ReadResult): string {
   const { messages, next } = pageOf(topic, result, Number.POSITIVE_INFINITY);
   const events = messages.map((message) => `id: ${message.checkpoint}\ndata: ${JSON.stringify(message)}\n\n`);
-  // Without an id, a stream from "now" that breaks before its first message would begin again at a later place.
+  // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message would
+  // reconnect at a later place.
   return events.join('') || `id: ${next}\n\n`;
 }

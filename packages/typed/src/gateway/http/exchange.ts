@@ -19,14 +19,16 @@ const CLIENT_HAS_GONE = refusal('ABORTED', 'the client has gone');
 export class Exchange extends Visit {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** What writes an event stream. It is closed when the answer ends. */
+  /** The writer of an event stream, if the answer is one. It is closed when the answer ends. */
   source: { close(): void } | undefined;
-  /** Node makes its signal only on demand, which saves a stream much memory. */
+  /**
+   * Aborts `signal`. Node creates the signal only when it is first read, which saves much memory for an event stream.
+   */
   readonly #ending = new AbortController();
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
-  /** The deadline for what has been written. */
+  /** The timer for the deadline by which the client must take the data that has been written. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(gate: Gate, line: Line, request: IncomingMessage, response: ServerResponse) {
@@ -41,7 +43,10 @@ export class Exchange extends Visit {
     return this.#ending.signal;
   }
 
-  /** The request counts for its caller until the work has ended. Otherwise hanging up would lift all limits. */
+  /**
+   * Runs the work for this request. The request counts against the caller's quotas until the work has ended. Otherwise
+   * a client could escape all limits by hanging up.
+   */
   async run(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -54,7 +59,10 @@ export class Exchange extends Visit {
     }
   }
 
-  /** From now on, an answer that the gateway cuts short has the outcome `unknown`. */
+  /**
+   * Notes that the request is about to change something. If the gateway cuts the request short from now on, the error
+   * has the outcome `unknown`.
+   */
   beginChange(): void {
     this.signal.throwIfAborted();
     this.#mayHaveApplied = true;
@@ -113,7 +121,8 @@ export class Exchange extends Visit {
       this.end(asCallError(error, this.gate.onError));
       return;
     }
-    // A stranger's connection has a short deadline, which could hit its next request.
+    // The connection is kept alive only for a known caller. Otherwise it has a short deadline, which could expire
+    // during its next request.
     this.response.shouldKeepAlive &&= this.caller !== undefined;
     this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
     this.#finish(json);
@@ -145,7 +154,7 @@ export class Exchange extends Visit {
       return;
     }
     if (this.response.headersSent) {
-      // An EventSource has an event "error" of its own.
+      // The event is named "failure", because an EventSource has an event "error" of its own.
       this.#finish(`event: failure\ndata: ${errorBodyOf(error)}\n\n`);
       return;
     }

@@ -64,7 +64,7 @@ export class HttpApi {
     const [path = '', search] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
-      // Anybody may ask, so the answer does not have the cause, which names members.
+      // Anybody may call this route. So the answer omits why the gateway is not ready, because that text names members.
       const isReady = this.#entrance.obstacle === undefined;
       return exchange.answer(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }
@@ -110,7 +110,11 @@ export class HttpApi {
     });
   }
 
-  /** @returns the route, and the names in the path. */
+  /**
+   * Finds the route for a request.
+   *
+   * @returns the route, and the values of its path parameters.
+   */
   #find({ request: { method }, response }: Exchange, path: string): [Route, object] {
     const [matches] = this.#router.match(
       'ALL',
@@ -129,7 +133,10 @@ export class HttpApi {
   }
 }
 
-/** The gate has accepted the origin. No cookie counts here, so credentials are never allowed. */
+/**
+ * Sets the CORS headers. The gate has already accepted the origin. The gateway ignores cookies, so the headers never
+ * allow credentials.
+ */
 function allowOrigin({ request: { method, headers }, response }: Exchange): 'preflight' | 'request' {
   if (headers.origin === undefined) {
     return 'request';
@@ -146,7 +153,10 @@ function allowOrigin({ request: { method, headers }, response }: Exchange): 'pre
   return 'preflight';
 }
 
-/** Proxies log URLs. So only an event stream may have its token there, because an EventSource can set no header. */
+/**
+ * Returns the token of a request, and removes it from the query. Proxies log URLs, so a token belongs in the
+ * `Authorization` header. Only an event stream may have it in the URL, because an EventSource can't set headers.
+ */
 function takeToken({ method, headers }: IncomingMessage, query: URLSearchParams): string | undefined {
   const inUrl = method === 'GET' && headers.accept?.includes(STREAM_TYPE) ? query.get(TOKEN_PARAMETER) : null;
   query.delete(TOKEN_PARAMETER);
@@ -161,7 +171,10 @@ function decoded(part: string): string {
   }
 }
 
-/** `curl -d` calls JSON a form. If that passed for bytes, a new topic would refuse values from then on. */
+/**
+ * Returns the media type of the body, and refuses a type that the route does not know. For example, `curl -d` labels
+ * JSON as form data. If that were accepted as bytes, a new topic would refuse values from then on.
+ */
 function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
   const known = content === undefined ? [JSON_TYPE] : Object.keys(content);
   const { 'content-type': given = '', 'content-encoding': encoding = 'identity' } = headers;
@@ -187,14 +200,20 @@ function queryValuesOf({ parameters }: Route, query: URLSearchParams): object {
   return Object.fromEntries(values);
 }
 
-/** A key that has no effect must not pass where the client would rely on it. */
+/**
+ * Returns the route's header parameters. For a route that is not a query, it always includes a given idempotency key.
+ * So a route that does not support such a key refuses it, and the client can't rely on a key that has no effect.
+ */
 function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMessage): object {
   const names = Object.keys(parameters).filter((name) => parameters[name]?.in === 'header');
   const given = [...names, ...(isQuery ? [] : ['idempotency-key'])].filter((name) => name in headers);
   return Object.fromEntries(given.map((name) => [name, utf8Of(String(headers[name]))]));
 }
 
-/** Node reads a header as Latin-1. A key in UTF-8 must be the same as for our client. */
+/**
+ * Decodes a header as UTF-8 if it is valid UTF-8. Node reads headers as Latin-1, but an idempotency key must be the
+ * same string as when our own client sends it.
+ */
 function utf8Of(header: string): string {
   const bytes = Buffer.from(header, 'latin1');
   return isUtf8(bytes) ? bytes.toString() : header;

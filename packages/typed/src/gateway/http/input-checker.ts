@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks the thread of the service to run the schemas of commands. The callers take turns. */
+/** Asks the service's thread to check the inputs of commands against their schemas. The callers take turns. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -9,7 +9,10 @@ import { refusal } from '../access/refusal.ts';
 import type { InputAnswer, InputQuestion } from '../plan/input-checks.ts';
 import type { Exchange } from './exchange.ts';
 
-/** No permission has been checked yet. So this work gets at most a quarter of the time of that thread. */
+/**
+ * After a check, the checker rests three times as long as the check took. The caller's permission has not been checked
+ * at this point, so these checks get at most a quarter of the time of the service's thread.
+ */
 const REST_PER_WORK = 3;
 const MIN_REST_MS = 4;
 
@@ -29,8 +32,11 @@ export class InputChecker {
   }
 
   /**
-   * @param questionOf is called in its turn, because parsed JSON can take many times the memory of its text.
-   * @returns the input as it goes into the log.
+   * Checks the input of one command.
+   *
+   * @param questionOf builds the question. It is called only when this check has its turn, because parsed JSON can take
+   * many times the memory of its text.
+   * @returns the input in the form in which it goes into the log.
    * @throws CallError.
    */
   check(exchange: Exchange, questionOf: () => InputQuestion): Promise<unknown> {
@@ -54,7 +60,8 @@ export class InputChecker {
     const question = questionOf();
     const startMs = Math.max(this.#restUntilMs, performance.now());
     const { stored, failure, durationMs } = await new Promise<InputAnswer>((resolve) => {
-      // The answer to a thread that has failed may still come.
+      // The id is random, because an answer for an earlier gateway thread that has failed may still arrive on this
+      // channel.
       const id = randomUUID();
       this.#channel ??= new BroadcastChannel(this.#channelName);
       this.#channel.onmessage = (event) => {

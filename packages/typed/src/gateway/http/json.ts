@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Plain data as JSON. What JSON lacks is an object with one field, such as `{ "$bigint": "12" }`. A user's object that
- * looks like one gets a further `$`, so each value comes back as it was. See ADR 285.
+ * Converts plain data to JSON and back. A value of a type that JSON lacks is written as an object with one field, such
+ * as `{ "$bigint": "12" }`. If a user's object looks like that, its field gets an additional `$`, so every value comes
+ * back unchanged. See ADR 285.
  */
 import { isDate } from 'node:util/types';
 import { messageOf } from '@aeron/services/internal';
 import { refusal } from '../access/refusal.ts';
 
-/** More than any stored value has, and far less than the stack allows. */
+/** The limit for nesting. It is deeper than any stored value, and far less than the stack allows. */
 const MAX_DEPTH = 80;
 /** What an empty object or array takes on the heap. */
 const OBJECT_LENGTH = 64;
@@ -15,7 +16,7 @@ const [OPEN_BRACE, OPEN_BRACKET] = Buffer.from('{[');
 const TAG = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** Each returns undefined for a malformed text. */
+/** The parser for each tag. A parser returns undefined for a malformed text. */
 const PARSERS: Readonly<Record<string, (text: string) => unknown>> = {
   $bytes: (text) => (/^[A-Za-z\d+/]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : undefined),
   $bigint: (text) => (/^-?\d{1,1000}$/.test(text) ? BigInt(text) : undefined),
@@ -23,13 +24,18 @@ const PARSERS: Readonly<Record<string, (text: string) => unknown>> = {
   $number: (text) => (/^(NaN|-?Infinity)$/.test(text) ? Number(text) : undefined),
 };
 
-/** A time without a zone would depend on the gateway that gets it. */
+/** Parses a time in ISO 8601. It must have a time zone, or its meaning would depend on the gateway that receives it. */
 export function parseTime(text: string): Date | undefined {
   const isTime = /^([+-]\d\d)?\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(text) && !Number.isNaN(Date.parse(text));
   return isTime ? new Date(text) : undefined;
 }
 
-/** @returns what `JSON.stringify` writes without a loss. @throws if the value is too deep, or has an invalid date. */
+/**
+ * Converts a value for JSON.
+ *
+ * @returns a value that `JSON.stringify` can write without losing anything.
+ * @throws if the value is nested too deeply, or has an invalid date.
+ */
 export function toJson(value: unknown, depth = 0): unknown {
   if (typeof value === 'bigint') {
     return { $bigint: String(value) };
@@ -47,7 +53,10 @@ export function toJson(value: unknown, depth = 0): unknown {
   return mapItems(tag === undefined ? value : { [`$${tag}`]: Reflect.get(value, tag) }, depth, toJson);
 }
 
-/** About the memory that the objects and arrays of a text take after parsing. It can be twenty times the text. */
+/**
+ * Estimates the memory that the objects and arrays of a JSON text take after parsing. That can be twenty times the
+ * length of the text.
+ */
 export function objectsLengthOf(bytes: Uint8Array): number {
   let length = 0;
   for (const byte of bytes) {

@@ -20,7 +20,11 @@ import { objectOf } from './route.ts';
 
 export const text = (description: string): JsonSchema => ({ type: 'string', description });
 
-/** @param more the fields that each message of this list also has. */
+/**
+ * Returns the JSON schema for a list of messages.
+ *
+ * @param more additional fields that each message of this list has.
+ */
 export function messagesSchemaOf(more: Record<string, JsonSchema>): JsonSchema {
   const always = {
     offset: COUNT.schema,
@@ -46,7 +50,10 @@ export function jsonMessageOf(topic: string, record: DecodedRecord, offset: numb
   return { offset, timeMs, key, id, headers, dueMs: dueMsOf(record, timeMs), ...contentsOf(topic, record) };
 }
 
-/** The members do not look into values, and one that is malformed must not stop all readers. */
+/**
+ * Converts the value of a message for JSON. The members do not check values, so a value can be malformed. It is then
+ * returned as bytes with a `problem`, so that it does not stop all readers.
+ */
 function contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): object {
   if (!isPacked) {
     return { value: toJson(bytes), text: isUtf8(bytes) ? bufferOf(bytes).toString() : undefined };

@@ -16,7 +16,7 @@ const STREAM = {
 export function openApiOf(routes: readonly Route[], { service, needsTokens }: GatewayPlan): object {
   const paths: Record<string, object> = {};
   const schemas: Record<string, JsonSchema> = { Error: errorSchemaOf(service.errors) };
-  /** A schema that refers to its own parts needs a place in the document. */
+  /** Moves a schema that refers to its own parts into `components/schemas`, so that its `$ref`s can be resolved. */
   const placed = (schema: JsonSchema): JsonSchema => {
     const name = `Input${Object.keys(schemas).length}`;
     const $ref = `#/components/schemas/${name}`;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a row of the table of routes says. The router, the checks and the OpenAPI document all read these rows. */
+/**
+ * Defines a route, which is one row of the table of routes. The router, the input checks and the OpenAPI document all
+ * read these rows.
+ */
 import { parseDurationMs } from '@aeron/base/internal';
 import {
   type CallInput,
@@ -23,7 +26,7 @@ import { parseTime } from './json.ts';
 const MAX_WAIT_MS = 50_000;
 
 export interface Parameter<Kind extends Field = Field> {
-  /** `body` is a field of a JSON object. */
+  /** Where the request has this parameter. `body` means a field of the JSON object in the body. */
   readonly in: 'path' | 'query' | 'header' | 'body';
   readonly kind: Kind;
   readonly doc?: string;
@@ -54,15 +57,19 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   /** As in OpenAPI: `/topics/{topic}`. */
   readonly path: string;
   readonly doc: string;
-  /** Whether it can change nothing. */
+  /** True if the route never changes anything. */
   readonly isQuery: boolean;
   readonly parameters: Named;
   /** For a route that reads its body itself: the schema for each media type. */
   readonly content?: Readonly<Record<string, JsonSchema>>;
   readonly result: JsonSchema;
-  /** What it follows for a client that accepts an event stream. */
+  /** Returns the topic, start and filter to follow if the client accepts an event stream. */
   streamOf?(input: RouteInput<Named>): Wanted;
-  /** @returns what `JSON.stringify` takes. */
+  /**
+   * Handles a request.
+   *
+   * @returns a value for `JSON.stringify`.
+   */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }
 
@@ -102,7 +109,7 @@ export function duration(minMs: number, maxMs: number): Field<number | string> {
   );
 }
 
-/** Proxies end a request after a minute. */
+/** The duration for which a request may wait. It is below a minute, because proxies end a request after that time. */
 export const WAIT = duration(0, MAX_WAIT_MS);
 
 export const PLACE = field<string>(
@@ -123,7 +130,11 @@ export function parsePlace(text: string): Start | undefined {
   return offset !== undefined ? { offset: Number(offset) } : COUNT.accepts(timeMs) ? { timeMs } : parseCheckpoint(text);
 }
 
-/** Checks what has come in one place of a request, and adds the defaults. @throws CallError INVALID_INPUT. */
+/**
+ * Checks the parameters from one part of a request, such as the query or the body, and adds the defaults.
+ *
+ * @throws CallError INVALID_INPUT.
+ */
 export function valuesOf(parameters: RouteParameters, place: Parameter['in'], given: unknown): object {
   const rows = Object.entries(parameters).filter(([, row]) => row.in === place);
   const checked = rows.filter(([name, row]) => !('default' in row) || Object.hasOwn(Object(given), name));

@@ -42,7 +42,10 @@ import {
 
 const MAX_PAGE_COUNT = 1000;
 const REOPEN_MS = 1000;
-/** The readers of a topic check their own schemas, and the leader checks that of a query. */
+/**
+ * A schema that accepts any value. The gateway need not check these values: the readers of a topic apply their own
+ * schemas, and the leader checks the input of a query.
+ */
 export const ANY_VALUE: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 const LONG_TEXT = textUpTo(8192);
 const TIME = field<string>(
@@ -58,7 +61,7 @@ export const OF_TOPIC = {
   topic: { in: 'path', kind: TOPIC_NAME, doc: 'A topic, $events, or TOPIC%2FCONSUMER%2Fdead for dead letters.' },
 } as const;
 
-/** The last topic of each client, so that a row of publishes needs one call each. */
+/** The topic that each client has opened last. With it, consecutive publishes to one topic need only one call each. */
 const lastOpened = new WeakMap<TopicLink, { readonly opened: OpenedTopic; readonly untilMs: number }>();
 
 const publish = route({
@@ -92,7 +95,7 @@ const publish = route({
       at: at === undefined ? at : parseTime(at),
       headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
     };
-    // A request that is invalid must not create the topic.
+    // The record is built before the topic is opened, because an invalid request must not create the topic.
     const record = isJson ? recordOf(ANY_VALUE, parseJson(body), options) : recordOf(undefined, body, options);
     const send = async (opened: OpenedTopic) => {
       const { encoding } = opened.info;
@@ -176,7 +179,8 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
   const { link, signal } = call;
   const readAt = (from: Read['from']): Read => ({ ...input, from, maxBytes: link.readLength });
   let result = await link.query('aeron.read', readAt(input.from), { signal });
-  // One read passes over only so many events that the caller does not want, or may not see.
+  // One read skips only a limited number of events that the caller does not want or may not see. So read on until there
+  // is a message, or the end is reached.
   if (result.runs.length === 0 && result.next.offset > result.start.offset) {
     const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
     while (result.runs.length === 0 && result.next.offset < end.offset) {

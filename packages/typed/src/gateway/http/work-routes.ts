@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shared work over HTTP. Each take is a worker of its own, which gets one lease and stops. The cluster keeps the lease,
- * and a receipt names it. So any gateway can report on a message. See ADR 285.
+ * The HTTP routes for shared work. Each `take` request acts as a separate worker, which gets one lease and stops. The
+ * cluster keeps the lease, and the receipt of a message names that lease. So a client can report on the message through
+ * any gateway. See ADR 285.
  */
 import { randomInt } from 'node:crypto';
 import { fail, mixText } from '@aeron/base/internal';
@@ -43,9 +44,12 @@ import {
 import { OF_TOPIC } from './topic-routes.ts';
 
 const MAX_COUNT = 1000;
-/** The receipts of each take need a command of their own. */
+/** The most takes whose receipts one report may contain. It is limited because each take needs a command of its own. */
 const MAX_REPORTED_TAKES = 100;
-/** The leader may first have to tell the members about the next messages. */
+/**
+ * The shortest time that a take waits. Even if messages are ready, the leader may first have to tell the members about
+ * them.
+ */
 const MIN_WAIT_MS = 250;
 const PATH = '/topics/{topic}/consumers/{consumer}';
 const ANY_DURATION = duration(0, MAX_DURATION_MS);
@@ -80,7 +84,8 @@ type Worker = Named & { readonly instance: number };
 type Held = { readonly lease: number; readonly id: number };
 
 /**
- * Each consumer and each incarnation counts its ids anew, so a receipt in the wrong place would end another message.
+ * Returns a hash of incarnation, topic and consumer, which is part of each receipt. Each consumer and each incarnation
+ * numbers its messages anew, so without this hash a receipt that is sent to the wrong one would end another message.
  */
 function scopeOf({ transport }: RouteCall, { topic, consumer }: Named): number {
   return mixText(0, `${transport.incarnationId()} ${topic} ${consumer}`) >>> 0;
@@ -122,7 +127,8 @@ const take = route({
       backoffMs: backoff === undefined ? null : msOf(backoff),
       maxBackoffMs: maxBackoff === undefined ? null : msOf(maxBackoff),
     };
-    // The commands go on after the client has gone, because what they get must be given back.
+    // The commands get no abort signal. They go on after the client has gone, because the messages that they lease must
+    // be given back.
     await link.withStart(topic, parsePlace(from) ?? fail('a place was not checked'), signal, (start) =>
       link.command('aeron.join', { ...joining, from: start }),
     );
@@ -153,7 +159,11 @@ const take = route({
   },
 });
 
-/** Keeps the lease, and stops its worker. @returns the messages. */
+/**
+ * Confirms that the lease has arrived and extends it, and stops its worker.
+ *
+ * @returns the messages.
+ */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
   const repeats = new Map(leased.repeats.map((repeat) => [repeat.index, repeat]));
@@ -164,8 +174,8 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     returned: [{ lease, ids: unread }],
-    // The answer names those that have gone to others meanwhile. Only a possible poison message on trial can become a
-    // dead letter.
+    // The answer to an extension lists in `lost` the messages that have gone to other workers meanwhile. A possible
+    // poison message is put on trial, because only then can it become a dead letter.
     extended: shown.map(([index, id]) => ({
       lease,
       id,
@@ -190,7 +200,12 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
   });
 }
 
-/** Reports in the name of each worker, so that the cluster forgets those that are done. @returns the lost receipts. */
+/**
+ * Reports on messages. It sends one command in the name of each worker that took them, so that the cluster can forget
+ * the workers that are done.
+ *
+ * @returns the receipts of the messages whose leases were lost.
+ */
 async function report(
   call: RouteCall,
   { topic, consumer, receipts }: Named & { readonly receipts: readonly string[] },

@@ -25,13 +25,18 @@ const CHECK_INTERVAL_MS = 1000;
 const WARNING_INTERVAL_MS = 60_000;
 /** The time for clients to read that the gateway is ending. */
 const CLOSE_MS = 500;
-/** After a restart, all clients come at once. */
+/**
+ * The length of the queue of pending TCP connections. It is long, because all clients connect at once after a restart.
+ */
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
 
-/** Java's client offers an upgrade to HTTP/2 with each request. Node would not serve those as ordinary requests. */
+/**
+ * A request that ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2
+ * with each request, and Node would otherwise not serve such a request as an ordinary one.
+ */
 class Request extends IncomingMessage {
-  /** Node sets it before any field of this class could be initialized. */
+  /** This field is only declared, because Node sets it before any field of this class could be initialized. */
   declare offersUpgrade: boolean;
 
   get upgrade(): boolean {
@@ -60,7 +65,7 @@ const WEB_SOCKET_OPTIONS = {
   perMessageDeflate: false,
   autoPong: false,
   maxPayload: MAX_FRAME_LENGTH,
-  // Each chunk costs far more memory than its bytes.
+  // Fragments and chunks are limited in number, because each costs far more memory than its bytes.
   maxFragments: 256,
   maxBufferedChunks: 2048,
   handleProtocols: () => GATEWAY_PROTOCOL,
@@ -91,7 +96,8 @@ export async function listen(
   });
   server.on('request', (request, response) => api.onRequest(request, response));
   server.on('clientError', ({ code, message }: NodeJS.ErrnoException, socket: Socket) => {
-    // Only the parser's errors get an answer, and it must not pass for that of an earlier request.
+    // Only errors of the HTTP parser get an answer. No earlier request may be open, or the client would take the answer
+    // for the response to that request.
     if (code?.startsWith('HPE_') && socket.writable && gate.sockets.find(socket)?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       refuseOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
@@ -139,7 +145,7 @@ function serverOf({ tls }: GatewayPlan, onError: OnError): { server: Server; ren
     return { server: createServer(SERVER_OPTIONS), renewCertificate: () => undefined };
   }
   const files = new Watched([tls.certFile, tls.keyFile], (cert, key) => {
-    // A renewal writes one file after the other.
+    // A renewal writes the two files one after the other, so certificate and key may not match yet.
     if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) {
       throw new Error('the key is not that of the certificate');
     }
@@ -168,7 +174,10 @@ async function bind(server: Server, plan: GatewayPlan, onError: OnError): Promis
   }
 }
 
-/** The member needs descriptors for its files, and fails without them. Only Linux tells the limit cheaply. */
+/**
+ * Returns the process's limit of file descriptors. The gateway must leave some to the member, which fails if it can't
+ * open its files. Only Linux tells the limit cheaply, so it is assumed on other systems.
+ */
 function descriptorLimit(): number {
   const text = existsSync(PROCESS_LIMITS) ? readFileSync(PROCESS_LIMITS, 'latin1') : '';
   const assumed = process.platform === 'darwin' ? 10_240 : Number.POSITIVE_INFINITY;

@@ -17,17 +17,23 @@ import { GATEWAY_LIMITS } from '../plan/limits.ts';
 import type { Connection, Entrance, Peer } from '../relay/relay-dependencies.ts';
 
 const [OPEN_KIND] = encodeControlFrame({ type: 'open', token: null });
-/** All that a client may send before its token is accepted. */
+/** The most bytes that a client may send before its token is accepted. */
 const MAX_STRANGER_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** The time for a client to read why it was refused. */
 const LINGER_MS = 1000;
-/** An ended connection counts for nobody, so it lingers only if no more than this waits for its client. */
+/**
+ * An ended connection no longer counts against any caller's quota. So it lingers only if at most this many bytes are
+ * still unsent.
+ */
 const MAX_LINGER_LENGTH = 32 * 1024;
-/** What a frame that has not left takes on the heap besides its bytes. */
+/** The heap that an unsent frame takes in addition to its bytes. */
 const FRAME_OVERHEAD_LENGTH = 512;
 const NORMAL_CLOSURE = 1000;
 
-/** A client's frame has a mask, and a longer header for a longer payload. */
+/**
+ * The length of a client's frame on the wire. It includes the mask and the header, which is longer for a longer
+ * payload.
+ */
 const wireLengthOf = ({ length }: Uint8Array): number => length + (length < 126 ? 6 : length < 65_536 ? 8 : 14);
 const uncork = (socket: Socket): void => socket.uncork();
 
@@ -36,11 +42,17 @@ export class WebSocketPeer extends Visit implements Peer {
   readonly #socket: Socket;
   readonly #entrance: Entrance;
   #connection: Connection | undefined;
-  /** From an `open` until its answer has left. So a client that does not read can't pile up answers. */
+  /**
+   * The number of `open` frames whose answers have not been sent yet. It is limited, so that a client that does not
+   * read can't pile up answers.
+   */
   #openCount = 0;
   #opening: Promise<void> | undefined;
   #strangerLength = 0;
-  /** The bytes since the last message. Pings and pongs count too, because a fragment keeps its whole chunk alive. */
+  /**
+   * The bytes received since the last complete message. Pings and pongs count too, because a buffered fragment keeps
+   * the whole chunk in memory in which it arrived.
+   */
   #partLength = 0;
   /** The bytes of the messages that the present chunk has completed. */
   #completedLength = 0;
@@ -54,7 +66,7 @@ export class WebSocketPeer extends Visit implements Peer {
     this.#entrance = entrance;
     webSocket.on('message', (frame: Buffer, isBinary) => this.#onMessage(frame, isBinary));
     webSocket.on('ping', (data) => this.#onPing(data));
-    // The client has broken the protocol, and the library has told it how.
+    // The client has violated the WebSocket protocol. The library has already sent it the reason.
     webSocket.on('error', () => this.close());
     this.#socket.on('data', (chunk: Buffer) => this.#afterChunk(chunk.length));
   }
@@ -64,7 +76,7 @@ export class WebSocketPeer extends Visit implements Peer {
   }
 
   send(frame: Uint8Array): void {
-    // The frames of one turn share a system call.
+    // Cork the socket, so that all frames of this turn of the event loop share one system call.
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
       process.nextTick(uncork, this.#socket);
@@ -116,7 +128,8 @@ export class WebSocketPeer extends Visit implements Peer {
       if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
         this.#onOpen(frame, isBinary);
       } else {
-        // Before the token is accepted no round has begun, so there is nothing to keep.
+        // A frame that arrives before the token is accepted is dropped. No round has begun by then, so nothing needs to
+        // be kept.
         this.#connection?.onFrame(frame);
       }
     } catch (error) {
@@ -145,17 +158,24 @@ export class WebSocketPeer extends Visit implements Peer {
     this.#connection ??= this.#entrance.accept(caller, this);
   }
 
-  /** A client that does not read must not pile up pongs. What waits for it is a sign of life too. */
+  /**
+   * Answers a ping, unless data is still waiting to be sent. A client that does not read must not pile up pongs, and
+   * the waiting data shows it just as well that the gateway is alive.
+   */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
       this.#webSocket.pong(data);
     }
   }
 
-  /** The library bounds one frame. This bounds the incomplete frames of all connections of a caller. */
+  /**
+   * Counts the bytes of an incomplete frame against the caller's quota. The library limits only a single frame, whereas
+   * this limits the sum over all connections of a caller.
+   */
   #afterChunk(length: number): void {
     const leftLength = Math.max(0, this.#partLength + length - this.#completedLength);
-    // The headers of fragments are not known here, and must not add up over many messages.
+    // The headers of fragments are not known here, so `leftLength` can be too high. After a complete message it is
+    // capped at the chunk's length, so that the error does not add up over many messages.
     const partLength = this.#completedLength > 0 ? Math.min(leftLength, length) : leftLength;
     this.#completedLength = 0;
     if (this.#connection === undefined || this.hasEnded) {

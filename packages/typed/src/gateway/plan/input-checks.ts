@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of ours runs the schema of a command before it sends the input (ADR 272). For a command over HTTP, the
- * thread that has the schemas does that. Otherwise the log would get the fields that the schema strips, and each member
- * would make its own random default. See ADR 285.
+ * Checks the inputs of commands that arrive over HTTP. Our own client applies a command's schema before it sends the
+ * input (ADR 272). For HTTP, the thread that has the schemas does so instead. Otherwise the log would get the fields
+ * that the schema strips, and each member would compute its own value for a random default. See ADR 285.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 import { messageOf, type Rules, storedInputOf, versionsOf } from '@aeron/services/internal';
@@ -20,7 +20,11 @@ export interface InputAnswer {
   readonly durationMs: number;
 }
 
-/** Answers the gateway of the plan, also after its thread has started again. @returns a function that ends that. */
+/**
+ * Answers the input checks that the plan's gateway asks for, even after the gateway's thread has restarted.
+ *
+ * @returns a function that stops answering.
+ */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
   channel.onmessage = (event) => {

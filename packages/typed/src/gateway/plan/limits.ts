@@ -1,21 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a peer can make a gateway spend. See ADR 284. */
+/** Limits on the time, memory and connections that a peer can make a gateway spend. See ADR 284. */
 
 export const GATEWAY_LIMITS = {
   /** The default of `maxConnections`. */
   connectionCount: 10_000,
-  /** For a new connection to show a token, and for the head of a request. */
+  /** The time within which a new connection must show a token, and within which the head of a request must arrive. */
   arrivalMs: 10_000,
-  /** Between two requests. Load balancers keep a connection for 60 s, and must be the ones that end it. */
+  /**
+   * How long a connection may be idle between two requests. Load balancers keep an idle connection for 60 s, and must
+   * close it before the gateway does.
+   */
   idleMs: 75_000,
-  /** For a client to send a body, and to take an answer or a part of an event stream. */
+  /** The time that a client has to send a body, or to read an answer or a part of an event stream. */
   drainMs: 30_000,
-  /** The longest value fits, also in base64. */
+  /** The longest body of a request. The longest value fits into it, even in base64. */
   bodyLength: 1024 ** 2,
-  /** For all incomplete frames, bodies of open requests, and HTTP answers that have not left. */
+  /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP answers. */
   bufferLength: 128 * 1024 ** 2,
-  /** Each session writes to the log. A caller may open `maxConnections` at once, and then so many in a second. */
+  /**
+   * How many sessions a caller may open each second, after a first burst of `maxConnections`. The rate is limited
+   * because each session writes to the log.
+   */
   opensPerSecond: 200,
-  /** The requests of one connection that wait for their answers. */
+  /** The most requests of one connection that may wait for their answers. */
   pipelinedCount: 16,
 } as const;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a user can say about a gateway. All of it is plain data, because the gateway has its own thread. */
+/** The options of a gateway. They are all plain data, because they are passed to the gateway's own thread. */
 
-/** The options of a gateway. It reads all of their files again every second. */
+/** The options of a gateway. Every second, the gateway rereads all files that these options name. */
 export interface GatewayOptions {
   /**
    * `host:port` to listen at. The default is `localhost` with the port of `self` plus 80, or with a free port if that
@@ -11,13 +11,17 @@ export interface GatewayOptions {
   /** The certificate chain and its private key, as PEM files. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined;
   /**
-   * The addresses or networks of the proxies that end TLS, such as `10.0.0.0/8`. With them, the gateway demands tokens.
-   * Without `tls`, it serves no other address, except for `/ready`.
+   * The addresses or networks of the proxies that terminate TLS, such as `10.0.0.0/8`. If proxies are given, the
+   * gateway demands tokens. If `tls` is not given as well, it serves only requests from these proxies, except for
+   * `/ready`.
    */
   readonly proxies?: readonly string[] | undefined;
   /** The web pages that may use the gateway, such as `https://app.example.com`. `*` needs tokens. Default: none. */
   readonly origins?: readonly string[] | undefined;
-  /** The keys with the role client in this file can issue tokens for their own names. Default: `securityPeersFile`. */
+  /**
+   * A peers file. Each key that has the role `client` in it can issue tokens for its own name. Default:
+   * `securityPeersFile`.
+   */
   readonly peersFile?: string | undefined;
   /** Accepts the tokens of an identity provider too. */
   readonly provider?: IdentityProvider | undefined;
@@ -27,7 +31,7 @@ export interface GatewayOptions {
   readonly maxConnections?: number | undefined;
 }
 
-/** Whoever signs JSON Web Tokens for your users. */
+/** The service that signs JSON Web Tokens for your users. */
 export interface IdentityProvider {
   /** Its public keys, as a JSON Web Key Set: an `https` URL, or the path of a file. */
   readonly jwks: string;
@@ -35,6 +39,9 @@ export interface IdentityProvider {
   readonly issuer: string;
   /** The `aud` that a token must have. */
   readonly audience: string;
-  /** The claim that names the user; default `sub`. The caller is `user:` and its value, so it is never a key's name. */
+  /**
+   * The claim that names the user; default `sub`. The caller's name is `user:` followed by the claim's value, so it
+   * never equals the name of a key.
+   */
   readonly claim?: string | undefined;
 }

@@ -17,12 +17,17 @@ export interface MemberInfo {
   readonly rules: Rules;
 }
 
-/** Plain data. */
+/**
+ * The checked options of a gateway, with their defaults. It is plain data, so it can be passed to the gateway's thread.
+ */
 export interface GatewayPlan extends Pick<GatewayOptions, 'tls' | 'peersFile' | 'provider' | 'revokedFile'> {
   /** As in a URL, so an IPv6 address has brackets. */
   readonly host: string;
   readonly port: number;
-  /** A port that nobody has chosen must not keep a member from starting. */
+  /**
+   * True if the user has not chosen the TCP port. If that port is taken, the gateway uses a free one, so that the
+   * member can still start.
+   */
   readonly isDefaultPort: boolean;
   readonly needsTokens: boolean;
   readonly proxies: readonly Network[];
@@ -56,7 +61,12 @@ const OPTIONS: Record<keyof GatewayOptions, Kind> = {
 export const TOKEN_ADVICE =
   'Give the member keys, or give the gateway peersFile (--gateway-peers-file) or provider (--gateway-jwks)';
 
-/** @param option `true` for the defaults, or an address. @throws ConfigurationError. */
+/**
+ * Checks the options of a gateway, and adds the defaults.
+ *
+ * @param option `true` for the defaults, an address, or the options.
+ * @throws ConfigurationError.
+ */
 export function planGateway(option: true | string | GatewayOptions, info: MemberInfo): GatewayPlan {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
   check(OBJECT[1](options), `expected true, host:port or an object: gateway=${option}`);
@@ -107,7 +117,10 @@ export function planGateway(option: true | string | GatewayOptions, info: Member
   };
 }
 
-/** No other name counts, because whoever answers for it in the DNS could change its address. */
+/**
+ * Whether the host is `localhost` or a loopback address. No other host name counts, because the owner of a name could
+ * change its address in the DNS.
+ */
 export function isLoopback(host: string): boolean {
   return /^(localhost|\[::1\])$/i.test(host) || (isIP(host) === 4 && host.startsWith('127.'));
 }
@@ -137,7 +150,10 @@ function networkOf(text: string): Network {
   return [address, prefixLength, family];
 }
 
-/** A misspelled option must not pass: the gateway could run without its list of revoked tokens. */
+/**
+ * Checks the names and types of options. A misspelled option must be refused, or the gateway could run without its list
+ * of revoked tokens, for example.
+ */
 function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(kinds, name));
   check(
@@ -146,7 +162,7 @@ function checkOptions(path: string, options: object, kinds: Readonly<Record<stri
   );
   for (const [name, [expected, accepts]] of Object.entries(kinds)) {
     const value: unknown = Reflect.get(options, name);
-    // A buffer in place of a path may be a private key.
+    // The error never shows bytes, because a buffer that was given in place of a path may be a private key.
     check(accepts(value), `expected ${expected}: ${path}.${name}=${ArrayBuffer.isView(value) ? 'bytes' : value}`);
   }
 }

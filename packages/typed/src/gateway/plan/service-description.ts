@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the gateway's thread knows of a service. It has none of its code. */
+/** Describes a service for the gateway's thread, which has none of the service's code. */
 import { type JsonSchema, messageOf, type Rules, type Schema, versionsOf } from '@aeron/services/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 
 export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
-  /** Whether its schema depends on the version that runs. */
+  /** Whether the call's schema differs between the versions of the service. */
   readonly hasChanged: boolean;
 }
 
@@ -32,7 +32,10 @@ const tagged = (tag: string, text: object) => ({
   additionalProperties: false,
 });
 
-/** By what a schema of Valibot expects. `http/json.ts` reads these forms. */
+/**
+ * The JSON schemas for the types that JSON lacks, keyed by the `expects` field of a Valibot schema. `http/json.ts`
+ * parses these forms.
+ */
 const TAGGED = new Map([
   ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
   ['Date', tagged('$date', { format: 'date-time' })],
@@ -50,7 +53,10 @@ export function describeService(rules: Rules): ServiceDescription {
   return { version: rules.version, commands: callsOf('commands'), queries: callsOf('queries'), errors };
 }
 
-/** This only describes. So a schema that has no JSON form must not keep a member from starting. */
+/**
+ * Converts a schema to JSON Schema. The result is only documentation, so a schema that can't be converted must not keep
+ * a member from starting.
+ */
 function jsonSchemaOf(schema: Schema): JsonSchema {
   const { vendor, jsonSchema } = schema['~standard'] as Described;
   try {

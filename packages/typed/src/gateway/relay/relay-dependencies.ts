@@ -7,19 +7,25 @@ import type { CallErrorCode, ClientHost } from '@aeron/services/internal';
 export interface Peer {
   /** The memory of the frames that `send` has taken, and that have not left this process. */
   readonly bufferedLength: number;
-  /** The peer may keep the frame, but must not change it. It must not call the connection before it returns. */
+  /**
+   * Sends a frame to the client. The peer may keep the frame, but must not change it. The peer must not call the
+   * `Connection` before this method returns.
+   */
   send(frame: Uint8Array): void;
   /** Stops the delivery of frames. Those that were read already may still come. */
   pause(): void;
-  /** It must not call the connection before it returns. */
+  /** Resumes the delivery of frames. The peer must not call the `Connection` before this method returns. */
   resume(): void;
-  /** The relay has sent `refused`, and has forgotten the connection. What is buffered must be freed soon. */
+  /**
+   * Called after the relay has sent `refused` and has forgotten the connection. The peer must free its buffered frames
+   * soon.
+   */
   close(): void;
 }
 
 /** The relay's end of a connection. */
 export interface Connection {
-  /** Takes each frame of the client but `open`. The relay may keep it. */
+  /** Takes each frame from the client, except for `open`. The relay may keep the frame. */
   onFrame(frame: Uint8Array): void;
   /** Ends the session of the connection. The peer is not called again. Idempotent. */
   close(): void;
@@ -39,7 +45,7 @@ export interface Entrance {
 
 /** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be repeated. */
 export interface Upstream {
-  /** Why no leader takes messages. Once it is defined, it stays so until `onLeader`. */
+  /** Why no leader takes messages; undefined while one does. Once it is set, it stays set until `onLeader`. */
   readonly obstacle: string | undefined;
   readonly incarnationId: string | undefined;
   /** The longest message that `offer` takes, in bytes. */
@@ -53,17 +59,23 @@ export interface Upstream {
 
 export interface UpstreamListener {
   /**
-   * A leader takes messages. All that was sent before may be lost, and each session must be asked for again.
+   * Called when a leader takes messages. Everything that was sent before may be lost, and each session must be
+   * requested again.
    *
-   * @param ownSessionId that of the gateway, which has the rights of a member.
-   * @param isNewSession whether the relayed sessions have ended with the gateway's last one.
+   * @param ownSessionId the id of the gateway's own session, which has the rights of a member.
+   * @param isNewSession whether the gateway's own session is new. If so, the relayed sessions have ended together with
+   * its previous session.
    */
   onLeader(ownSessionId: number, isNewSession: boolean): void;
   onOpened(connectionId: number, sessionId: number): void;
   onClosed(connectionId: number, code: CallErrorCode, message: string): void;
-  /** The leader has enough messages of this caller, or wants more again. */
+  /** The leader asks the gateway to hold back the messages of this caller, or to send them again. */
   onHeld(caller: string, isHeld: boolean): void;
-  /** @param message is valid only during the call. */
+  /**
+   * Receives a message from the service for one session.
+   *
+   * @param message valid only during the call.
+   */
   onAnswer(sessionId: number, message: Uint8Array): void;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Joins the connections of clients to their sessions in the cluster. It keeps nothing that matters: whatever it loses,
- * the client sends again. It touches no socket and no clock itself, so it runs in simulations too. See ADR 280.
+ * Joins the connections of clients to their sessions in the cluster. The relay has no state that must survive, because
+ * the client resends whatever the relay loses. It uses no socket and no clock directly, so it also runs in simulations.
+ * See ADR 280.
  */
 
 import { AeronError } from '@aeron/base/internal';
@@ -30,19 +31,28 @@ import { type Follower, type FollowerOwner, SharedReads } from './shared-reads.t
 
 const REVIEW_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
-/** A client hears of a missing leader after so many reviews, and is sent to try another gateway after the second. */
+/**
+ * A review runs once a second. After `AWAY_REVIEW_COUNT` reviews without a leader, the client is told so. After
+ * `GIVE_UP_REVIEW_COUNT`, its connection is closed, so that it tries another gateway.
+ */
 const AWAY_REVIEW_COUNT = 3;
 const GIVE_UP_REVIEW_COUNT = 10;
-/** A client whose event loop is blocked stays connected for this long, as it does over UDP (ADR 271). */
+/**
+ * A silent client is disconnected after this many reviews. So a client whose event loop is blocked stays connected for
+ * as long as it would over UDP (ADR 271).
+ */
 const SILENT_REVIEW_COUNT = 300;
-/** The relay reads no requests of a client that has left more than this of its answers unread. */
+/** The relay stops reading a client's requests while more than this many bytes of its answers are unread. */
 const PAUSE_LENGTH = 1024 ** 2;
-/** The memory for unread answers and unsent requests: of one connection, and of all. */
+/** The most memory for unread answers and unsent requests, for one connection and for all connections together. */
 const MAX_CONNECTION_LENGTH = 32 * 1024 ** 2;
 const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
-/** The memory of all is added up whenever it may have grown by this much. */
+/** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
 const CHECK_LENGTH = 16 * 1024 ** 2;
-/** A follower keeps its query, so a longer one goes to the leader as it is. */
+/**
+ * The longest query that may use a shared read. The gateway keeps the query of each follower in memory, so it passes a
+ * longer query to the leader unchanged.
+ */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;
 const READ_INPUT = mapOf(BUILT_IN_CALLS['aeron.read'].fields);
@@ -57,7 +67,10 @@ export class Relay implements Entrance {
   #uncheckedLength = 0;
   #hasWarned = false;
 
-  /** @param connect is called for the first client, so a gateway that nobody uses costs the cluster nothing. */
+  /**
+   * @param connect opens the gateway's session with the cluster. It is called only when the first client comes, so a
+   * gateway that nobody uses costs the cluster nothing.
+   */
   constructor(host: RelayHost, connect: (listener: UpstreamListener) => Upstream) {
     this.#host = host;
     this.#connect = connect;
@@ -73,7 +86,7 @@ export class Relay implements Entrance {
     return connection;
   }
 
-  /** Sends all clients away. Call it when nobody calls `accept` any more. */
+  /** Closes the connections of all clients. Call it only after the last call of `accept`. */
   async close(): Promise<void> {
     this.#cancelReview?.();
     this.#dependencies?.sessions.interrupt();
@@ -136,7 +149,10 @@ export class Relay implements Entrance {
   }
 }
 
-/** The connections that must go for the rest to fit: each is the largest one of the caller that holds most by then. */
+/**
+ * Chooses the connections to close, so that the others fit into `maxLength`. It repeatedly takes the largest connection
+ * of the caller that holds the most bytes at that point.
+ */
 export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
   maxLength: number,
@@ -167,7 +183,7 @@ interface RelayDependencies {
   readonly host: RelayHost;
   readonly sessions: Sessions;
   readonly reads: SharedReads;
-  /** The connection may hold this many bytes more. The call may close it. */
+  /** Reports that the connection's memory may have grown by `length` bytes. This call may close the connection. */
   onGrowth(connection: RelayedConnection, length: number): void;
   onEnd(connection: RelayedConnection): void;
 }
@@ -179,7 +195,10 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /** `ready`: the client has been told of a round, and has not begun it yet. */
+  /**
+   * In the state `ready`, the relay has sent the frame `ready` for a new round, and the client has not yet answered
+   * with `begin`. A new round starts whenever the session reaches a leader.
+   */
   #state: 'leaderless' | 'ready' | 'running' | 'closed' = 'leaderless';
   #round = 0;
   #maxRequestBytes = 0;
@@ -327,7 +346,10 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner {
     }
   }
 
-  /** Passes back pressure on to the client: from the leader, and from its own unread answers. */
+  /**
+   * Pauses or resumes reading from the client. It pauses while requests wait for the leader, or while the client has
+   * too many unread answers.
+   */
   #regulate(): void {
     if (this.#state === 'closed') {
       return;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sessions of a gateway, which share one stream to the leader. When that is full, the callers take turns, and so
- * do the sessions of each caller.
+ * The sessions of a gateway, which share one stream to the leader. When that stream is full, the callers take turns,
+ * and so do the sessions of each caller.
  */
 
 import {
@@ -20,25 +20,32 @@ import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies
 const RETRY_DELAY_MS = 1;
 /** A caller sends about this many bytes in its turn. */
 const TURN_LENGTH = 64 * 1024;
-/** What a message that waits takes on the heap besides its bytes. */
+/** The heap that a queued message takes in addition to its bytes. */
 const WAITING_OVERHEAD_LENGTH = 256;
 /**
- * A caller sends at most this many messages in one period. The leader must keep those that it can't admit, and its
- * request to hold the caller back takes some time.
+ * A caller sends at most this many messages in one period. The leader must buffer the messages that it can't admit, and
+ * its request to hold the caller back takes some time to arrive. This rate limits what piles up meanwhile.
  */
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
-/** The ids of the gateway's own queries begin here. In an answer, MessagePack marks them as 64 bits long. */
+/**
+ * The ids of the gateway's own queries begin here. MessagePack encodes such an id with the marker `UINT_64`, so other
+ * answers can be passed on without decoding them.
+ */
 const FIRST_OWN_ID = 2 ** 52;
 const UINT_64 = 0xcf;
 
 export interface SessionListener {
   /** The session has reached a leader. */
   onOpened(isNew: boolean): void;
-  /** The leader is lost, and with it all that the session has sent without an answer. */
+  /** The leader is lost. So is every message of this session that has not been answered. */
   onInterrupted(): void;
   onClosed(code: CallErrorCode, message: string): void;
-  /** @param message is valid only during the call. */
+  /**
+   * Receives a message from the service.
+   *
+   * @param message valid only during the call.
+   */
   onAnswer(message: Uint8Array): void;
   /** No message of the session waits any more. */
   onDrained(): void;
@@ -47,7 +54,7 @@ export interface SessionListener {
 /** The sessions of one caller. */
 class Line {
   readonly caller: string;
-  /** Those in which a message waits, in the order of their turns. */
+  /** The sessions that have a queued message, in the order of their turns. */
   readonly busy = new Set<Session>();
   sessionCount = 0;
   periodEndMs = 0;
@@ -61,18 +68,18 @@ class Line {
 export interface Session {
   readonly connectionId: number;
   readonly line: Line;
-  /** The gateway's own session has none. */
+  /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
   readonly waiting: { readonly message: Uint8Array; readonly isQuery: boolean }[];
-  /** The memory that those take, in bytes. */
+  /** The memory that the messages in `waiting` take, in bytes. */
   waitingLength: number;
-  /** Undefined until the present leader has named it. */
+  /** The id of the session in the cluster. Undefined until the current leader has reported it. */
   id: number | undefined;
   lastId: number | undefined;
 }
 
 export class Sessions implements UpstreamListener {
-  /** It has the rights of a member, so it carries nothing that a client has sent. */
+  /** The gateway's own session. It has the rights of a member, so it never carries anything that a client has sent. */
   readonly own: Session;
   readonly upstream: Upstream;
   readonly #host: RelayHost;
@@ -101,7 +108,7 @@ export class Sessions implements UpstreamListener {
     return session;
   }
 
-  /** Messages that still wait are dropped. */
+  /** Closes a session, and drops its queued messages. */
   close(session: Session): void {
     const { connectionId, line } = session;
     if (this.#byConnection.delete(connectionId)) {
@@ -127,10 +134,11 @@ export class Sessions implements UpstreamListener {
   }
 
   /**
-   * Sends a query of the gateway itself, with the rights of the session. Its id is random, or the client of the session
-   * could forge the answer by a call with the same id.
+   * Sends a query of the gateway itself, with the rights of the given session. The query's id is random. Otherwise the
+   * client of that session could forge the answer by making a call with the same id.
    *
-   * @returns a function that ends the wait. The owner of the session must call it if the session ends first.
+   * @returns a function that stops waiting for the answer. The owner of the session must call it if the session ends
+   * before the answer arrives.
    */
   ask<Name extends BuiltInQuery>(
     session: Session,
@@ -203,7 +211,7 @@ export class Sessions implements UpstreamListener {
 
   onAnswer(sessionId: number, message: Uint8Array): void {
     const session = this.#byId.get(sessionId);
-    // The bytes in the outcome are views, and may be kept.
+    // The message is copied first, because the bytes in the outcome are views into it, and the receiver may keep them.
     const answer = message[1] === UINT_64 ? decodeAnswer(decode(new Uint8Array(message))) : undefined;
     if (answer === undefined || answer.id < FIRST_OWN_ID) {
       session?.listener?.onAnswer(message);
@@ -237,7 +245,10 @@ export class Sessions implements UpstreamListener {
     }
   }
 
-  /** A new leader closes the sessions that nobody asks for, so without a leader there is nothing to remember. */
+  /**
+   * Asks the leader to open or to close the session of a connection. Without a leader, the request need not be
+   * remembered, because a new leader closes all sessions that are not requested again.
+   */
   #announce(connectionId: number): void {
     if (this.own.id !== undefined) {
       this.#unannounced.add(connectionId);
@@ -265,7 +276,10 @@ export class Sessions implements UpstreamListener {
     });
   }
 
-  /** A line that has sent something goes to the end, where this loop meets it again. */
+  /**
+   * Sends the queued messages, caller by caller. A caller that has sent something and has more moves to the end of the
+   * set, where this loop reaches it again.
+   */
   #sendWaiting(): void {
     for (const line of this.#busyLines) {
       if (this.#takeTurn(line) > 0 && this.#busyLines.delete(line) && line.busy.size > 0) {

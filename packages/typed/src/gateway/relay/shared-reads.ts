@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves the loops that follow a topic, so that those with equal rights cost the cluster one read. See ADR 282.
+ * Shares one read of a topic among all clients that follow it with equal rights. A follower here is one client's loop
+ * that reads a topic. See ADR 282.
  *
- * Each follower first asks `aeron.follow` in its own session. The leader checks its right, and names its audience. The
- * read for an audience fails as soon as a right may have changed, and then all its followers ask again. A follower
- * that is behind the shared tail reads in its own session.
+ * Each follower first sends `aeron.follow` in its own session. The leader checks the follower's right, and returns its
+ * audience, which identifies the callers that may see the same messages. The shared read of an audience fails as soon
+ * as a right may have changed, and all its followers then ask again. A follower that is behind the shared tail reads in
+ * its own session.
  */
 
 import {
@@ -22,21 +24,30 @@ import type { RelayHost } from './relay-dependencies.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { TopicTail } from './topic-tail.ts';
 
-/** As many as the leader takes. */
+/** The most requests of one follower that may wait. The leader has the same limit. */
 const MAX_REQUESTS_PER_FOLLOWER = 8;
-/** Further loops go to the leader as they are, which counts them for the quota of their caller. */
+/**
+ * The most followers in total, and for one caller. The reads of further loops go to the leader unchanged, and the
+ * leader counts them against their caller's quota.
+ */
 const MAX_FOLLOWER_COUNT = 100_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
-/** One answer for each follower of a caller, or of a shared read, takes about this much together. */
+/**
+ * Reads are sized so that one answer to each follower of a caller, or of a shared read, adds up to about this many
+ * bytes.
+ */
 const ANSWERS_LENGTH = 16 * 1024 ** 2;
 /** The memory of all tails, and the time for which a tail keeps a message. */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
-/** A follower that lacks more messages than this has several reads on their way, if their answers fit. */
+/** A follower that is behind by more than this many messages keeps several reads in flight, if their answers fit. */
 const BACKLOG_COUNT = 1000;
-/** After answers of this length in a row, the sockets of all other clients get a turn. */
+/**
+ * After delivering this many bytes of answers in a row, the gateway yields, so that the sockets of all other clients
+ * get a turn.
+ */
 const TURN_LENGTH = 1024 ** 2;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
@@ -48,11 +59,11 @@ export interface FollowerOwner {
   readonly followers: Map<number, Follower>;
   /** Whether its client has left too much unread. Its followers then get nothing until `resume`. */
   readonly awaitsDrain: boolean;
-  /** It may close the connection. */
+  /** Sends an answer to the client. This call may close the connection. */
   answer(requestId: number, outcome: Outcome): void;
 }
 
-/** One loop of a client. */
+/** One client's loop that reads a topic and waits for new messages. */
 export interface Follower {
   readonly id: number;
   readonly owner: FollowerOwner;
@@ -62,7 +73,7 @@ export interface Follower {
   /** Where its last answer has ended. Undefined until the leader has found its start. */
   place: Place | undefined;
   shared: SharedRead | undefined;
-  /** Set while it reads a backlog. It passes the requests that wait on to the leader. */
+  /** Set while the follower reads a backlog. This function passes its waiting requests on to the leader. */
   askMore?: (() => void) | undefined;
   /** Set while it waits for a query in its own session. */
   cancelQuery: (() => void) | undefined;
@@ -74,7 +85,7 @@ interface SharedRead {
   /** Set if only one caller may follow. The read then borrows a session of that caller. */
   readonly caller: string | undefined;
   readonly followers: Set<Follower>;
-  /** Those that wait at the end of the tail. */
+  /** The followers that have reached the end of the tail, and wait for new messages. */
   readonly waiting: Set<Follower>;
   tail: TopicTail;
   /** The reader on the leader, which goes on where the tail ends. */
@@ -136,7 +147,10 @@ export class SharedReads {
     }
   }
 
-  /** Goes on with the followers of a connection. Each goes to the end after its turn, so that none starves. */
+  /**
+   * Continues to serve the followers of a connection. Each follower moves to the end of the order after its turn, so
+   * that none starves.
+   */
   resume(owner: FollowerOwner): void {
     for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
       if (!owner.awaitsDrain && owner.followers.delete(follower.id)) {
@@ -146,7 +160,7 @@ export class SharedReads {
     }
   }
 
-  /** Call it about once a second. */
+  /** Drops old messages from the tails. Call it about once a second. */
   review(): void {
     for (const { tail } of this.#reads.values()) {
       this.#trim(tail);
@@ -193,7 +207,8 @@ export class SharedReads {
     const { topic, from, only } = follower.input;
     this.#askFor(follower, 'aeron.follow', { topic, from: follower.place ?? from }, (result) => {
       const { start, end, audience, isReadAlike } = result as CallResult<'aeron.follow'>;
-      // A filter is work for the leader, so it takes the turn of the caller that wants it.
+      // A filter costs the leader work. So a filtered read is shared only within one caller, and uses that caller's
+      // turns.
       const caller = isReadAlike && only === null ? undefined : follower.owner.session.line.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       const shared = this.#reads.get(key) ?? newSharedRead({ key, audience, caller }, end);
@@ -204,7 +219,10 @@ export class SharedReads {
     });
   }
 
-  /** Uses a reader on the leader, which goes on from its last answer. A single read then explains any surprise. */
+  /**
+   * Reads a follower's backlog with several requests in flight. It uses a reader on the leader, which continues from
+   * its last answer. After any unexpected answer, it falls back to a single read, which finds the cause.
+   */
   #readBacklog(follower: Follower, from: Place, endOffset: number, maxBytes: number): void {
     const { owner, requestIds } = follower;
     const { topic, only } = follower.input;
@@ -253,7 +271,7 @@ export class SharedReads {
       if (result.next.offset > from.offset) {
         this.#deliver(follower, result);
       } else if (follower.shared !== undefined) {
-        this.#dissolve(follower.shared); // its tail is that of a deleted topic with this name
+        this.#dissolve(follower.shared); // the shared tail belongs to a deleted topic with the same name
       }
     });
   }
@@ -275,7 +293,10 @@ export class SharedReads {
     });
   }
 
-  /** A shared read asks only while a follower waits, so slow followers cause no work. */
+  /**
+   * Asks the leader for the messages after the tail. It is called only while a follower waits, so slow followers cause
+   * no work.
+   */
   #fetch(shared: SharedRead, { input: { topic, only }, owner }: Follower, from: Place): void {
     if (shared.cancelQuery !== undefined) {
       return;
@@ -302,7 +323,10 @@ export class SharedReads {
     });
   }
 
-  /** What is about rights may not apply to each follower, so they find that out in their own sessions. */
+  /**
+   * Handles the failure of a shared read. A failure about rights may not apply to every follower. So it is not passed
+   * on, and each follower asks again in its own session.
+   */
   #onFailure(shared: SharedRead, outcome: Failure): void {
     const isAboutRights = outcome.code === 'FENCED' || (outcome.code === 'FORBIDDEN' && shared.caller === undefined);
     const failed = [...shared.waiting].filter(({ place }) => place?.offset === shared.tail.end.offset);
@@ -344,7 +368,12 @@ export class SharedReads {
     }
   }
 
-  /** @param isLater is for callers that are in the middle of ending several followers. */
+  /**
+   * Serves the followers that wait at the end of the tail.
+   *
+   * @param isLater defers all of them to a later turn. It is for code that is in the middle of ending several
+   * followers.
+   */
   #wake({ waiting }: SharedRead, { isLater = false } = {}): void {
     let room = isLater ? 0 : TURN_LENGTH;
     const woken = [...waiting];
@@ -379,7 +408,12 @@ export class SharedReads {
     this.#planTurn();
   }
 
-  /** @returns how much of a turn it has taken. Bytes count, because each event stream turns them into JSON. */
+  /**
+   * Serves one follower.
+   *
+   * @returns how much of a turn that has used. The measure is bytes, because each event stream converts the bytes to
+   * JSON.
+   */
   #serve(follower: Follower): number {
     const lengthBefore = this.#deliveredLength;
     this.#advance(follower);

@@ -21,7 +21,11 @@ export class TopicTail {
     this.end = end;
   }
 
-  /** @param result must begin at `end`. */
+  /**
+   * Appends the result of a read.
+   *
+   * @param result must begin at `end`.
+   */
   add(result: ReadResult, nowMs: number): void {
     const length = result.runs.reduce((sum, { records }) => sum + RUN_LENGTH + records.length, CHUNK_OVERHEAD_LENGTH);
     this.#chunks.push({ ...result, length, fetchedMs: nowMs });
@@ -41,9 +45,9 @@ export class TopicTail {
   }
 
   /**
-   * About `maxBytes` bytes of messages, but at least one, as the cluster would answer.
+   * Returns about `maxBytes` bytes of messages from `start` on, but at least one message, as the cluster would answer.
    *
-   * @returns undefined if the tail begins after that place.
+   * @returns undefined if the tail begins after `start`.
    */
   read(start: Place, maxBytes: number): ReadResult | undefined {
     const firstIndex = this.#chunks.findLastIndex((chunk) => chunk.start.offset <= start.offset);
@@ -74,7 +78,7 @@ export class TopicTail {
   }
 }
 
-/** The records of a run from an offset on, as far as they fit the room. */
+/** Returns the records of a run from `firstOffset` on, as many as fit into `room` bytes. */
 function partOf(run: Run, firstOffset: number, room: number, needsOne: boolean) {
   const { records } = run;
   let { offset } = run;

@@ -9,7 +9,9 @@ import type { Topics } from '../store/topics.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
 
-/** Each topic has files, so one entry of the log deletes only so many. */
+/**
+ * The most topics that one command deletes. Each topic has files to delete, so this limits the work of one log entry.
+ */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
 export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss' | 'holdFeatureLevel'}`> =
@@ -36,7 +38,8 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.revoke'({ topics }, grant) {
       const earlier = topics.grants.rightsOf(grant.caller, grant.topics);
       const rights = earlier.filter((right) => !grant.rights.includes(right));
-      // An operator who has mistyped a name must not believe that a right has gone.
+      // Revoking nothing is an error, so that an operator who has mistyped a name does not believe that a right is
+      // gone.
       if (rights.length === earlier.length) {
         const details = `caller=${grant.caller} rights=${grant.rights} topics=${grant.topics}`;
         reject('INVALID_INPUT', `there is no such grant: ${details}. Name it as aeron-topics grants shows it`);
@@ -124,7 +127,10 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
   }
 }
 
-/** A reader leaves no trace, so the right to read counts as a use. What a member has created is for everybody. */
+/**
+ * Whether callers other than the owner use the topic. Reading leaves no trace, so the right to read counts as use. A
+ * topic that a member has created counts as used by everybody.
+ */
 function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   const isOther = (caller: string): boolean => caller !== topic.owner;
   const consumers = Array.from(topic.consumers.values(), ({ owner }) => owner);
@@ -136,7 +142,11 @@ function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   return isGrantedToOthers || topic.isOwnerMember || topic.hasOtherPublishers || users.some(isOther);
 }
 
-/** A later key with the same name must inherit nothing. @returns the number of grants that it has deleted. */
+/**
+ * Removes the caller from all grants and ACLs, so that a later key with the same name inherits no rights.
+ *
+ * @returns the number of deleted grants.
+ */
 function takeRights(topics: Topics, caller: string): number {
   const grants = topics.grants.of(caller);
   for (const grant of grants) {
@@ -162,14 +172,17 @@ function deleteOwned(topics: Topics, caller: string, owned: readonly Topic[], no
     }
   }
   for (const topic of owned) {
-    // Dead letters have already gone if their topic was earlier in the list.
+    // A topic of dead letters is already deleted if its parent topic came earlier in the list.
     if (topics.all.has(topic.name)) {
       topics.delete(topic, nowMs);
     }
   }
 }
 
-/** The caller's messages stay in the topics of others, but no longer count for it. Its workers lose what they hold. */
+/**
+ * Removes the caller from the topics that remain. Its messages stay in them, but no longer count against its quota. Its
+ * workers lose the messages that they hold.
+ */
 function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, heir: string | null): void {
   const { state, topics } = call;
   state.keys.passOnIds(caller, heir ?? '');

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the built-in commands by their rows. Everything that `applyBuiltIn` does is the same on all members. */
+/**
+ * Runs the built-in commands, as their rows in `BUILT_IN_CALLS` describe them. `applyBuiltIn` does exactly the same on
+ * all members.
+ */
 
 import type { ClientSession } from '@aeron/cluster';
 import {
@@ -72,7 +75,11 @@ export function checkRequest(
   });
 }
 
-/** @param isInLog false before the log, where only the checks run. */
+/**
+ * Runs the checks of a built-in command, and returns the function that makes its change.
+ *
+ * @param isInLog false for validation before the log, where only the checks run.
+ */
 export function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,

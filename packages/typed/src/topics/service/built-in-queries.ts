@@ -29,12 +29,15 @@ import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
-/** The most rows of a list. The lag of each consumer may need a read from the disk. */
+/** The most rows in one page of a list. It is small, because the lag of each consumer may need a read from the disk. */
 const MAX_PAGE_COUNT = 100;
 /** The result of a handler whose query is answered later. */
 const WAITS = Symbol('waits');
 
-/** Who asks, and where a query can wait. At a standby the container keeps it, and asks again after the next entry. */
+/**
+ * The session that has sent a query, and where the query can wait. On the leader, it waits in `readers`. At a standby,
+ * the container keeps the query, and runs it again after the next entry.
+ */
 export type QueryOrigin = { readonly session: ClientSession } & (
   | { readonly at: 'leader'; readonly readers: WaitingReaders; readonly requestId: number }
   | { readonly at: 'standby'; readonly query: StandbyQuery }
@@ -112,7 +115,7 @@ const HANDLERS: QueryHandlers = {
       call: 'aeron.read',
       from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
       maxBytes,
-      // Only the service's own names are kept, so that a reader takes little memory.
+      // The filter keeps only the event names that the service declares, so that a waiting reader takes little memory.
       only: only && [...dependencies.executor.rules.events.keys()].filter((each) => only.includes(each)),
       consumer,
       epoch,
@@ -182,8 +185,9 @@ export function answerBuiltIn<Name extends BuiltInQuery>(
 }
 
 /**
- * A standby may lag behind the leader, from which the client can know a topic, an offset or a grant. So it waits until
- * its state is newer than the query, before it refuses one of those.
+ * Whether a query at a standby should wait instead of being refused. The client may know a topic, an offset or a grant
+ * from the leader that the standby does not have yet. So the standby refuses the query only once its state is newer
+ * than the query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;
@@ -211,7 +215,11 @@ function rejectConsumer(): never {
   return reject('READ_ONLY', 'a standby serves no named consumers');
 }
 
-/** The rows that follow a name, in the order of their names. @param describe returns undefined to leave an item out. */
+/**
+ * Returns one page of rows: those whose names come after `after`, sorted by name.
+ *
+ * @param describe builds the row for an item, or returns undefined to leave the item out.
+ */
 function pageOf<Item, Row>(
   items: ReadonlyMap<string, Item>,
   { after, maxBytes }: CallInput<'aeron.topics'>,

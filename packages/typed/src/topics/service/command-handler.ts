@@ -16,13 +16,18 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly topics: Topics;
   readonly rules: RulesInForce;
   readonly moment: Moment;
-  /** It takes only the resources that the row of the command names. @throws Rejection LIMIT_REACHED. */
+  /**
+   * Checks that a resource has room. It accepts only the resources that the command's row lists in `grows`.
+   *
+   * @throws Rejection LIMIT_REACHED.
+   */
   readonly requireRoom: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
 }
 
 /**
- * A handler first checks, and changes nothing. It returns the function that makes the change. Validation runs only the
- * checks, so it can refuse before the log whatever they would refuse in it.
+ * The handlers of built-in commands. A handler runs its checks without changing anything, and returns a function that
+ * makes the change. Validation runs only the checks. So it can refuse a command before the log, exactly as the checks
+ * would in the log.
  */
 export type CommandHandlers<Names extends BuiltInCommand> = {
   readonly [Name in Names]: (call: CommandCall<Name>, input: CallInput<Name>) => () => CallResult<Name>;

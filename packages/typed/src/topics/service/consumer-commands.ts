@@ -84,7 +84,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     requireWithin(topic, offset);
     return () => {
       consumer.offset = offset;
-      // An instance that has a new session keeps the name, if no other has taken it meanwhile.
+      // An instance that has reconnected with a new session keeps the consumer's name, unless another instance has
+      // taken it meanwhile.
       consumer.sessionId = isLast ? null : sessionId;
       consumer.origin = isLast ? null : consumer.origin;
       topics.onProgress(topic, moment.nowMs);
@@ -100,7 +101,8 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     requireWithin(topic, offset);
     return () => {
-      // The active instance may still need those messages, so retention must not learn of this yet.
+      // The offset goes into `lateOffset`, which retention ignores, because the active instance may still need the
+      // messages before it.
       if (epoch >= consumer.firstEpoch && epoch <= consumer.epoch) {
         consumer.lateOffset = Math.max(consumer.lateOffset, offset);
       }
@@ -129,7 +131,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     return () => {
       const consumer = existing ?? addSharedConsumer(call, topic, info);
       const { workers } = consumer.deliveries;
-      // A worker without an option must not undo what another one has asked for.
+      // A worker that omits a retry option keeps the value that another worker has set.
       const kept = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
       consumer.policy = {
         maxDeliveries: given.maxDeliveries ?? kept.maxDeliveries,
@@ -158,13 +160,14 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.finish'(call, { topic, consumer: name, lease, id, outputs }) {
     const { topics, guard, moment } = call;
     const consumer = sharedConsumerOf(topics.get(topic), name);
-    // Each output is checked against its topic as that is before all of them.
+    // All outputs are checked before any is stored. So two outputs must not share a topic, or the second check would
+    // miss the first output.
     if (new Set(outputs.map((output) => output.topic)).size < outputs.length) {
       reject('INVALID_INPUT', `two outputs name the same topic: topic=${topic} consumer=${name} id=${id}`);
     }
     const publishes = outputs.map((output) => {
       guard.requireRight('aeron.publish', output);
-      // Without ids, it needs no room for keys.
+      // The cast is safe: outputs have no message ids, so the publish never needs room for idempotency keys.
       const requireRoom = call.requireRoom as (resource: string, usage: Usage) => void;
       const publish = TOPIC_COMMANDS['aeron.publish']({ ...call, requireRoom }, output);
       requireNoIds(output.records);
@@ -298,7 +301,11 @@ function newSingleConsumer(info: NewConsumer, firstEpoch: number): SingleConsume
   };
 }
 
-/** Binary searches are the work of a report, so their number is bounded as a whole. @throws Rejection INVALID_INPUT. */
+/**
+ * Limits the total number of ids in the lists of a report, because each id costs a binary search.
+ *
+ * @throws Rejection INVALID_INPUT.
+ */
 function requireShort(name: string, lists: CallInput<'aeron.take'>['done']): void {
   const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
   if (count > MAX_TAKE_COUNT) {
@@ -309,7 +316,12 @@ function requireShort(name: string, lists: CallInput<'aeron.take'>['done']): voi
   }
 }
 
-/** An id could be refused after an earlier output had been stored. @throws Rejection INVALID_INPUT. */
+/**
+ * Refuses output records that have a message id. An id could be refused after an earlier output had already been
+ * stored.
+ *
+ * @throws Rejection INVALID_INPUT.
+ */
 function requireNoIds(records: Uint8Array): void {
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
     if (rawIdOf(records, start) !== undefined) {
@@ -318,7 +330,10 @@ function requireNoIds(records: Uint8Array): void {
   }
 }
 
-/** Dead letters that were sent back, and are not done, count as dead again when their consumer forgets its messages. */
+/**
+ * Call it when a consumer is reset or dropped. The dead letters that were sent back but are not done then count as dead
+ * letters again.
+ */
 function keepSentBack(consumer: SharedConsumer): void {
   const { dead } = consumer;
   consumer.deadOffset = dead.doneOffset;

@@ -43,7 +43,10 @@ interface Subject {
 type RoleRight = 'none' | 'member' | 'admin';
 type RightOnTopic = Exclude<NeededRight, RoleRight>;
 
-/** The rights that a service's own permission `topics` gives by itself, unless the topic has a list for them. */
+/**
+ * If a service declares the permission `topics`, that permission alone can give these rights, without a grant. This
+ * does not apply to a right for which the topic has an ACL.
+ */
 const OPENED_RIGHTS: readonly TopicRight[] = ['create', 'publish', 'read', 'consume'];
 const USUAL_RIGHTS = 'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
 
@@ -56,7 +59,10 @@ export class Guard {
   readonly #topics: Topics;
   readonly #isInLog: boolean;
 
-  /** @param isInLog false on the leader alone, where a permission can't use the values of an entry. */
+  /**
+   * @param isInLog false if the check runs on the leader alone. A permission then can't use the values of a log entry,
+   * such as its time.
+   */
   constructor({ executor, state }: TopicDependencies, session: ClientSession, isInLog: boolean) {
     this.caller = identityOf(session);
     this.isMember = isMember(session);
@@ -66,7 +72,12 @@ export class Guard {
     this.#isInLog = isInLog;
   }
 
-  /** Applies the row of the call. @returns the input. @throws Rejection INVALID_INPUT or UNKNOWN_TOPIC too. */
+  /**
+   * Checks the input and the caller's right, as the call's row in `BUILT_IN_CALLS` demands.
+   *
+   * @returns the input.
+   * @throws Rejection FORBIDDEN, INVALID_INPUT or UNKNOWN_TOPIC.
+   */
   admit<Name extends BuiltInCommand | BuiltInQuery>(name: Name, input: unknown): CallInput<Name> {
     const problem = fieldProblemOf(BUILT_IN_CALLS[name].fields, input);
     if (problem !== undefined) {
@@ -101,7 +112,10 @@ export class Guard {
     return this.#may('manage', nameOf(topic), null);
   }
 
-  /** Reading the events needs no grant, so their consumers are shown only to the callers that may use them. */
+  /**
+   * Whether the caller may see a consumer of a topic that it can read. Reading the events needs no grant, so a consumer
+   * of the events is shown only to the callers that may use it.
+   */
   maySeeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
@@ -116,7 +130,9 @@ export class Guard {
   }
 
   /**
-   * A consumer passes over the events that its owner may not see. Another caller must not do that in its name.
+   * Returns the filter that selects the events for this caller. A consumer skips the events that its owner may not see.
+   * If another caller runs the consumer, the filter refuses such an event instead, so that this caller can't skip
+   * events in the owner's name.
    *
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
@@ -138,7 +154,7 @@ export class Guard {
     };
   }
 
-  /** Whether only grants, lists and the owner decide who reads the topic, and all its readers see the same. */
+  /** Whether only grants, ACLs and ownership decide who reads the topic, and all its readers see the same messages. */
   isReadAlike(topic: Topic): boolean {
     const { events, permissions } = this.#host.rules;
     if (rootOf(topic).kind === 'messages') {
@@ -152,7 +168,9 @@ export class Guard {
     return permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
   }
 
-  /** The key of a backup or a standby changes nothing, whatever it was granted. */
+  /**
+   * Whether the caller has the key of a backup or a standby. Such a caller may change nothing, whatever it was granted.
+   */
   get #isReplica(): boolean {
     return this.#session.keyRole === 'replica';
   }
@@ -180,7 +198,7 @@ export class Guard {
     return this.#waysOf(right, name, consumer).some((way) => way.every((each) => this.#has(each, name.rootName)));
   }
 
-  /** @returns the sets of rights of which the caller must have one. The first is the usual way. */
+  /** @returns alternative sets of rights. The caller needs all rights of one set. The first set is the usual one. */
   #waysOf(right: RightOnTopic, name: TopicName, consumer: string | null): readonly (readonly TopicRight[])[] {
     const isDeadLetters = name.deadLettersOf !== undefined;
     switch (right) {
@@ -204,7 +222,9 @@ export class Guard {
     return ownsAll ? ['read', 'consume'] : ['read', 'consume', 'share'];
   }
 
-  /** The events have no owner and no lists. The permissions of the service decide about them. */
+  /**
+   * Checks a right on the topic of events. That topic has no owner and no ACLs, so the service's permissions decide.
+   */
   #mayWithEvents(right: RightOnTopic, name: TopicName, consumer: string | null): boolean {
     const isDeadLetters = name.deadLettersOf !== undefined;
     const mayUseAll = () =>
@@ -224,7 +244,10 @@ export class Guard {
     }
   }
 
-  /** The permission of an event needs its data, so the filter asks that one. */
+  /**
+   * Whether the caller may be able to see some event. An event's own permission needs the event's data, so it is
+   * assumed to pass here, and the filter checks it for each event.
+   */
   #maySeeAnyEvent(): boolean {
     const { events, permissions } = this.#host.rules;
     return (
@@ -235,8 +258,8 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A consumer needs a permission where it can make the commands of others fail, or where there is nothing to
-    // consume.
+    // A caller's own consumer needs no permission, with two exceptions: if it can make the commands of others fail by
+    // holding back events, and if the service has no events.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
@@ -262,12 +285,13 @@ export class Guard {
       return isOpened;
     }
     const list = topic.settings.access[right];
-    // What a member has created belongs to the members, even if a client has the same name, or also has none.
+    // A topic that a member has created belongs to the members. A client is not its owner, even if it has the same name
+    // as that member, or if both have no name.
     const isOwner = topic.owner === this.caller && !rootOf(topic).isOwnerMember;
     return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isOpened);
   }
 
-  /** A name that nobody has taken counts as the caller's own. */
+  /** Whether the caller owns the consumer. A consumer name that nobody has taken counts as the caller's own. */
   #owns(topicName: string, consumer: string): boolean {
     const topic = this.#topics.all.get(topicName);
     return topic === undefined || (consumerOwnerOf(topic, consumer) ?? this.caller) === this.caller;
@@ -277,7 +301,7 @@ export class Guard {
     return this.#host.allows(this.caller, { name, value, fallback }, this.#isInLog);
   }
 
-  /** Only a caller that may create a topic learns here that it does not exist. */
+  /** Throws the refusal. It reveals that a topic does not exist only to a caller that may create that topic. */
   #refuse(right: RightOnTopic, topic: string, consumer: string | null): never {
     const name = parseTopicName(topic);
     if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
@@ -287,7 +311,10 @@ export class Guard {
     return reject('FORBIDDEN', `the caller may not do this: ${details}. ${this.#adviceFor(right, name, consumer)}`);
   }
 
-  /** It must not tell a caller whether a topic or a consumer exists that it may not see. */
+  /**
+   * Returns the advice for a refusal. The advice must not reveal whether a topic or a consumer exists that the caller
+   * may not see.
+   */
   #adviceFor(right: RightOnTopic, name: TopicName, consumer: string | null): string {
     const { rootName } = name;
     const [way] = this.#waysOf(right, name, consumer);
@@ -327,7 +354,10 @@ function nameOf(topic: Topic): TopicName {
   return { rootName: rootOf(topic).name, deadLettersOf: topic.kind === 'deadLetters' ? topic.consumerName : undefined };
 }
 
-/** A call about dead letters affects their consumer too, because they count for the quota of its owner. */
+/**
+ * The consumers that a call affects. A call about dead letters also affects the consumer that they came from, because
+ * they count against the quota of that consumer's owner.
+ */
 function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
   const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);
   return [

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers `aeron.inspect`. Only the member that answers does this, so it may read its disk. See ADR 275. */
+/**
+ * Answers `aeron.inspect`. This code runs only on the member that answers, so it may read from that member's disk. See
+ * ADR 275.
+ */
 import {
   decodeRecord,
   encode,
@@ -67,7 +70,10 @@ function nextOfSingle(topic: Topic, { offset: first, sessionId, instance }: Sing
   }));
 }
 
-/** The long line of one key, or many delayed messages, must not hide what the other keys wait for. */
+/**
+ * Lists the oldest messages of a shared consumer. It prefers messages that are first in their key and not delayed.
+ * Otherwise one key's long queue, or many delayed messages, would hide what the other keys wait for.
+ */
 function oldestOfShared(consumer: SharedConsumer, nowMs: number): Listed[] {
   const { dead, deadOffset, messageIndex } = consumer;
   const { table } = consumer.deliveries;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * No entry of the log reads the files of a topic. The leader reads what is needed, and logs it in a leader entry.
- * So each member, each replay and each restore has the same results, whatever its own disk can read. See ADR 262.
+ * Applying a log entry never reads the files of a topic. Instead, the leader reads what is needed, and writes it to the
+ * log in a leader entry. So each member, each replay and each restore has the same results, whatever its own disk can
+ * read. See ADR 262.
  */
 
 import { storedForm } from '@aeron/core/internal';
@@ -28,11 +29,17 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const LEADER_ENTRY = 'leader';
 const MAX_LEADER_ENTRY_LENGTH = 128 * 1024;
-/** Upper bounds for the fields of a leader entry and of a part of a letter, besides their bytes. */
+/**
+ * Upper bounds for the encoded fields of a leader entry, and of one part of a dead letter, without the bytes that they
+ * carry.
+ */
 const LEADER_ENTRY_FIELDS_LENGTH = 1500;
 const LETTER_FIELDS_LENGTH = 128;
 const MAX_LETTER_COUNT = 128;
-/** A leader entry describes about this many messages with the default settings. A backlog needs more for each round. */
+/**
+ * With the default settings, one leader entry describes about this many messages. For a backlog, each round needs
+ * several leader entries.
+ */
 const LEADER_ENTRY_ROW_COUNT = 700;
 const MAX_LEADING_COUNT = 7;
 
@@ -41,8 +48,9 @@ interface Findings extends Partial<WorkFindings> {
 }
 
 /**
- * The findings are null in the copy of a follower. That copy reaches the log if its member becomes the leader. A
- * leading entry has only a part of a message index, and another leader entry follows it.
+ * The message of a leader entry. `findings` is what the leader has read. It is null in the copy that a follower offers,
+ * which reaches the log if that follower becomes the leader. If `isLeading` is true, the entry has only a part of a
+ * message index, and another leader entry follows it.
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
@@ -76,7 +84,11 @@ const FINDINGS = storedForm<Findings>({
   ],
 });
 
-/** @param message one that a service has sent to the log. No client can send such a message. */
+/**
+ * Whether a message is a leader entry.
+ *
+ * @param message must come from a service, so that no client can forge a leader entry.
+ */
 export function isLeaderEntry(message: unknown): message is LeaderEntry {
   return Array.isArray(message) && message[0] === LEADER_ENTRY;
 }
@@ -84,7 +96,7 @@ export function isLeaderEntry(message: unknown): message is LeaderEntry {
 /** Call it at the end of each entry that has made leader entries due. */
 export function offerLeaderEntries({ cluster, executor, state: { topics } }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
-    // All members must offer the same number of leader entries, so it depends only on the state.
+    // All members must offer the same number of leader entries, so that number depends only on the replicated state.
     const { consumer } = find(topics, subject);
     const wantedCount = consumer === undefined ? 0 : wantedCountOf(topics, consumer);
     const leadingCount = Math.min(Math.max(0, Math.ceil(wantedCount / LEADER_ENTRY_ROW_COUNT) - 1), MAX_LEADING_COUNT);
@@ -123,7 +135,8 @@ export function onLeaderEntry(
     const work = new SharedWork({ state, moment, rules }, consumer);
     const mayReadOn = work.onLeaderEntry({ messageIndex, letters });
     if (!isLeading) {
-      // A long letter keeps the turn, so that few consumers hold parts of one.
+      // While a long dead letter is incomplete, its consumer keeps the turn. So only few consumers hold partial letters
+      // in memory.
       topics.leaderEntries.onLeaderEntry(subject, consumer.letter !== null && consumer.owner === subject.owner);
       work.serve(mayReadOn);
     }
@@ -150,7 +163,10 @@ function retentionOf(topics: Topics, subject: LeaderEntrySubject, nowMs: number)
     : { retention: { topicId: topic.log.scalars.topicId, cut: findCut(topics, topic, nowMs) } };
 }
 
-/** The last leader entry is filled first, so its message index is empty only if nothing could be read. */
+/**
+ * Reads the findings for a shared consumer, and spreads them over several leader entries. The last entry is filled
+ * first, so its message index is empty only if nothing could be read.
+ */
 function workFindingsOf(topics: Topics, consumer: SharedConsumer, leadingCount: number, room: number): Findings[] {
   const { topic, messageIndex } = sourceOf(consumer);
   const partCount = Math.min(LEADER_ENTRY_ROW_COUNT, Math.floor(room / INDEX_ROW_LENGTH));
@@ -175,7 +191,7 @@ function findCut(topics: Topics, topic: Topic, nowMs: number): Cut | null {
   return cuts.sort((a, b) => b.firstOffset - a.firstOffset)[0] ?? null;
 }
 
-/** It ends before a message that is damaged. */
+/** Reads the next rows for the consumer's message index from the files. It stops before a damaged message. */
 function readIndexRows(topics: Topics, consumer: SharedConsumer, count: number): Uint8Array {
   const { topic, messageIndex } = sourceOf(consumer);
   const endOffset = messageIndex.nextOffset + count;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts messages into answers. Only the member that answers does this, so it may read its disk. */
+/**
+ * Reads messages for the answers to clients. This code runs only on the member that answers, so it may read from that
+ * member's disk.
+ */
 
 import type { ClientSession } from '@aeron/cluster';
 import {
@@ -21,17 +24,20 @@ import type { Batch } from '../store/segment-format.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
-/** The longest message at the shortest term length. It applies while a new leader opens its stream to a client. */
+/**
+ * The longest message at the shortest term length. It is assumed while a new leader is still opening its stream to a
+ * client.
+ */
 const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
-/** The most that one read passes over because of its filter. */
+/** The most records, and the most bytes, that one read skips because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
 /** The most that one lease or one step of a verification reads from the disk. */
 export const MAX_READ_LENGTH = 4 * 1024 ** 2;
-/** So many fit the shortest answer. */
+/** The most damaged ranges in one answer. This many fit into the shortest answer. */
 const MAX_DAMAGE_COUNT = 8;
 
-/** The bytes of records in one answer. Half of a message is left for its fields. */
+/** The most bytes of records in one answer. Half of the longest message is left for the answer's other fields. */
 export function answerLengthOf(session: ClientSession): number {
   return Math.min(MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
 }
@@ -42,8 +48,9 @@ export function nothingAt(place: Place): Outcome {
 }
 
 /**
- * About `maxBytes` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
- * filter has refused all that it has seen. It ends before damage, so the next read gets that error.
+ * Reads about `maxBytes` bytes of messages, but at least one message. The result has no runs at the end of the topic,
+ * or if the filter has refused every record that it has seen. The result ends before damaged messages, so the next read
+ * gets the error for them.
  */
 export function readFrom(
   reader: TopicReader,
@@ -92,7 +99,10 @@ export function readFrom(
   return { runs, start, next };
 }
 
-/** The end of the records from `first` on that fit the room, but at least of one. */
+/**
+ * Returns the offset after the records from `first` on that fit into `room` bytes. It always includes at least one
+ * record.
+ */
 function endWithin(batch: Batch, first: number, room: number): number {
   const limit = batch.startOf(first) + room;
   let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
@@ -141,7 +151,7 @@ export function originOf(batch: Batch, { offset, isSentBack }: Pick<MessagePlace
   return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
 }
 
-/** One step through the files of a topic, also through the part that retention has cut off but not freed. */
+/** Verifies one part of a topic's files. This includes the bytes that retention has cut off, but has not freed yet. */
 export function verifyFrom(reader: TopicReader, firstOffset: number | null): Verified {
   const { log } = reader.topic;
   if (firstOffset === null) {
@@ -155,7 +165,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     damage.push(...span.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
     nextOffset = span.nextOffset;
   }
-  // A damaged index has no offsets, so the next step could not begin with it.
+  // A damaged index covers no offsets, so the next step could not begin with it. It is reported in this step, even
+  // beyond the limit.
   const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;
   return {
     damage: damage.slice(0, count),

@@ -11,8 +11,8 @@ import type { TopicHost } from './topic-host.ts';
 import { declaredEncodingOf, setEncoding } from './topic-settings.ts';
 
 /**
- * Creates the declared topics that are missing. So a handler always finds its topic, and no client can take its name.
- * Call it whenever one may have been deleted.
+ * Creates those topics that the service declares and that are missing. So a handler always finds its topic, and no
+ * client can take the topic's name. Call it whenever such a topic may have been deleted.
  */
 export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost): void {
   for (const name of rules.publishes.keys()) {
@@ -24,9 +24,10 @@ export function createServiceTopics(topics: Topics, { rules, moment }: TopicHost
 }
 
 /**
- * A version begins. A client that has merely been the first to use a name must not get the messages of the service.
- * So its topic goes to the members, and its ACLs become empty. Without them, the permission `topics` would
- * let more callers in. Its retention ends, or it could delete the messages of the service, or hold them up.
+ * Takes over the topics that the service declares, when a version begins. A client that has merely used such a name
+ * first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied. They
+ * are not removed, because the permission `topics` would then let more callers in. The client's retention settings are
+ * reset, because they could delete or hold up the service's messages.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   createServiceTopics(topics, host);
@@ -49,7 +50,10 @@ export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   }
 }
 
-/** The record for a `publish` of a handler. It takes no id, because the handler runs only once. */
+/**
+ * Builds the record for a `publish` in a handler. It accepts no message id, because the handler runs only once and so
+ * makes no duplicates.
+ */
 export function serviceRecordOf(rules: Rules, topic: string, value: unknown, options: object = {}): Uint8Array {
   const schema = rules.publishes.get(topic);
   if (schema === undefined) {

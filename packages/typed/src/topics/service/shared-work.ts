@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Joins the pure rules of a shared consumer with its topic: where its next messages come from, its dead letters, its
- * quota of memory, and its timer. It runs on all members, and reads no file. See ADR 268 and ADR 262.
+ * Connects the pure logic of a shared consumer (`Deliveries`) with its topic. It handles the source of the next
+ * messages, the dead letters, the memory quota and the timer. It runs on all members, and reads no file. See ADR 268
+ * and ADR 262.
  */
 
 import { DISK_OK, type Moment } from '@aeron/cluster/internal';
@@ -21,12 +22,13 @@ import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The work of looking at one message, and of reading a span. One entry stops at the limit. */
+/** The units of work for looking at one message, and for reading one span. One log entry stops at `WORK_LIMIT`. */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
- * Letters that fail again may exceed a full quota by this factor, or one of them would keep all from being freed.
+ * Dead letters that were sent back and fail again may exceed a full quota by this factor. Otherwise one such letter
+ * could not be stored, and would keep all sent-back letters from being freed.
  */
 const SENT_BACK_ALLOWANCE = 1.2;
 /** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
@@ -45,7 +47,7 @@ export interface WorkFindings {
   readonly letters: readonly LetterPart[];
 }
 
-/** A part of the record of a dying message. */
+/** A part of the record of a dying message, which is a message that is about to become a dead letter. */
 export interface LetterPart {
   readonly topicId: number;
   readonly offset: number;
@@ -60,7 +62,7 @@ export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: Sh
     : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
 }
 
-/** The topic that has a message. */
+/** The topic that stores a message: the dead letters if the message was sent back, or else the consumer's own topic. */
 export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<MessagePlace, 'isSentBack'>): Topic {
   return isSentBack ? dead : dead.root;
 }
@@ -98,7 +100,8 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
 export function serveWorkers({ executor: { moment, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
   const fraction = 1 / dueWork.size;
-  // Progress can let retention delete, which adds consumers again.
+  // The set can grow during this loop. A consumer's progress can let retention delete messages, which makes consumers
+  // due again.
   for (const consumer of dueWork) {
     dueWork.delete(consumer);
     new SharedWork({ state, moment, rules }, consumer, fraction).serve();
@@ -118,7 +121,7 @@ export class SharedWork implements Supply {
   readonly #workEnd: number;
   readonly #deadLetterDiskBytes: number;
   #source: Source;
-  /** The spans for one message of the topic, if all had the same length. */
+  /** The average number of spans for each message of the topic. */
   readonly #spanRatio: number;
 
   /** @param workFraction the part of one entry's work that this consumer gets. */
@@ -146,7 +149,10 @@ export class SharedWork implements Supply {
     return { policy: consumer.policy, nowMs: this.nowMs, isScarce: this.#topics.ownerUsage.isScarce(consumer) };
   }
 
-  /** Applies the report of a worker. That needs no instance, because it may come from one that was thought lost. */
+  /**
+   * Applies the report of a worker. The worker need not be a known instance, because the report may come from a worker
+   * that was considered lost.
+   */
   take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
     const { deliveries } = this.#consumer;
     const { workers, scalars } = deliveries;
@@ -157,7 +163,8 @@ export class SharedWork implements Supply {
     if (instance !== undefined) {
       workers.onTake(instance, input, sessionId, this.nowMs);
       if (instance.isStopping && instance.unreceived !== undefined) {
-        // The lease may also list ids that it has lost, but not after a snapshot.
+        // `lease.ids` may also list ids that the lease has lost, but not after loading a snapshot. `idsOf` gives the
+        // same list on all members.
         deliveries.giveBack(instance.unreceived.number, deliveries.idsOf(instance.unreceived), this.nowMs);
       }
       workers.review(instance);
@@ -166,16 +173,21 @@ export class SharedWork implements Supply {
     return { lost, expired };
   }
 
-  /** Moves the consumer past what is missing at once, because the result of the command depends on that. */
+  /**
+   * Call it after a command has moved the consumer. It skips missing messages at once, because the command's result
+   * depends on the new offset.
+   */
   onMove(): void {
     this.#skipMissing();
     this.#topics.dueWork.add(this.#consumer);
   }
 
   /**
-   * The consumer may have changed since the leader has read this. What no longer fits is left out.
+   * Applies what the leader has read for this consumer. The consumer may have changed since then, so findings that no
+   * longer match are ignored.
    *
-   * @returns false at a damaged message, where asking again would never end. The next take asks.
+   * @returns false if the next message is damaged, because asking the leader again at once would loop forever. The next
+   * take asks again.
    */
   onLeaderEntry({ messageIndex: described, letters }: WorkFindings): boolean {
     const consumer = this.#consumer;
@@ -220,7 +232,7 @@ export class SharedWork implements Supply {
     this.#topics.dueWork.add(consumer);
   }
 
-  /** Hands out what can be handed out, and brings all that follows from the state of the consumer up to date. */
+  /** Gives out as many messages as possible, and updates everything that depends on the consumer's state. */
   serve(mayReadOn = true): void {
     const consumer = this.#consumer;
     const topics = this.#topics;
@@ -238,7 +250,8 @@ export class SharedWork implements Supply {
       handOut(deliveries, this);
       this.#skipMissing();
     }
-    // Without a credit, the end of a wait changes nothing. A take looks again.
+    // The timer is set only if a worker has room, because the end of a wait changes nothing otherwise. The next take
+    // checks the waits again.
     for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
@@ -273,7 +286,7 @@ export class SharedWork implements Supply {
       this.#topics.ownerUsage.recountConsumer(consumer);
       this.#findUnseen();
     }
-    // An operator has given it up since it was described.
+    // An operator has given up this message since it was added to the message index.
     if (!isStored(topic, offset)) {
       deliveries.end(row, this.nowMs);
       return NONE;
@@ -288,7 +301,8 @@ export class SharedWork implements Supply {
     if (isStored(home, offset[row])) {
       return true;
     }
-    // Otherwise somebody has deleted the dead letters, or an operator has given it up.
+    // A message that retention has deleted counts as expired. In the other cases, somebody has deleted the dead
+    // letters, or an operator has given the message up.
     if ((home === this.#topic || inheritedAgeOf(home) !== null) && offset[row] < home.log.firstOffset) {
       deliveries.drop(row, this.nowMs);
     } else {
@@ -312,13 +326,17 @@ export class SharedWork implements Supply {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // The members can't compare the answer, because only the leader has it.
+    // The lease goes into the hash of the results. The members can't compare the answer to the worker, because only the
+    // leader builds it.
     scalars.resultHash = ids.reduce(mix, mix(mix(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
   }
 
-  /** Counts the messages that are described, have not been deleted, and fit the memory. */
+  /**
+   * Counts the next messages that are in the message index, have not been deleted, and fit into the consumer's memory
+   * quota.
+   */
   #findUnseen(): void {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
@@ -327,7 +345,7 @@ export class SharedWork implements Supply {
     this.unseenCount = messageIndex.offset < topic.log.firstOffset ? 0 : Math.min(messageIndex.count, roomCount);
   }
 
-  /** Passes over dead letters that were deleted, and over all that an operator has given up. */
+  /** Skips the dead letters that were deleted, and all messages that an operator has given up. */
   #skipMissing(): void {
     const consumer = this.#consumer;
     const { log, sentBackOffset } = this.#dead;
@@ -341,7 +359,10 @@ export class SharedWork implements Supply {
     consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
 
-  /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
+  /**
+   * Called when the dead letters that were sent back are done. They stay readable, unless they would take room that new
+   * dead letters need.
+   */
   #onLettersDone(): void {
     const dead = this.#dead;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
@@ -350,7 +371,12 @@ export class SharedWork implements Supply {
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
   }
 
-  /** @returns the oldest dying message, after those that can't become dead letters have left that state. */
+  /**
+   * Finds the next message to store as a dead letter. On the way, a dying message that can't become a dead letter now
+   * is ended, or is scheduled for another delivery.
+   *
+   * @returns the oldest dying message that remains.
+   */
   #nextToBury(): Dying | undefined {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
@@ -397,7 +423,8 @@ export class SharedWork implements Supply {
 
   #hasRoomToBury({ isSentBack }: Dying): boolean {
     const dead = this.#dead;
-    // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
+    // A sent-back letter that fails again gets extra room. It replaces its first copy, which can be deleted once all
+    // sent-back letters are done.
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskBytes * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
     const isQuotaFull = this.#topics.ownerUsage.deadLetterBytes.isFull(dead.owner, limit);

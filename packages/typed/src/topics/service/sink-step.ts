@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A command that a sink has sent. Its step is an `aeron.commit`, with the rights and the fencing of that call, which
- * takes effect together with the command. See ADR 274.
+ * Runs a command that a sink has sent. Such a command carries a step, which moves the sink's consumer past one message.
+ * The step is an `aeron.commit`, with the rights and the fencing of that call, and takes effect together with the
+ * command. See ADR 274.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -19,7 +20,10 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const COMMIT = 'aeron.commit';
 
-/** Runs the command if its message is the next one of its consumer. The message is done if the service has answered. */
+/**
+ * Runs the command if its message is the next one of its consumer. The consumer moves past the message if the command
+ * succeeds, or if the service itself refuses it.
+ */
 export function applyStep(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -47,7 +51,10 @@ export function applyStep(
   return execution;
 }
 
-/** For validation. It leaves out the order, because the steps before this one may be on their way through the log. */
+/**
+ * Checks a command's step during validation. It does not check the order, because earlier steps may still be on their
+ * way through the log.
+ */
 export function refusalOfStep(
   dependencies: TopicDependencies,
   session: ClientSession,

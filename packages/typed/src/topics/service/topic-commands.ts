@@ -33,7 +33,9 @@ import {
   withOrigin,
 } from './topic-settings.ts';
 
-/** The answer has an entry for each duplicate, and must fit a message. */
+/**
+ * The most messages in one publish. The answer has an entry for each duplicate, and must still fit into one message.
+ */
 const MAX_PUBLISH_COUNT = 10_000;
 
 export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | 'declare' | 'delete' | 'publish'}`> = {
@@ -103,7 +105,8 @@ export function requireRoomIn(topics: Topics, topic: Topic, publisher: Publisher
     const details = `topic=${topic.name} maxBytes=${topic.settings.maxBytes}`;
     reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${details}. ${advice}`);
   }
-  // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
+  // The quota is not checked while the topic exceeds `maxBytes`. After `maxBytes` was lowered, the newest segment alone
+  // can exceed it, and only a publish ends that segment so that it can be freed.
   if (!isBeyondSize(topic)) {
     requireRoom('topicDiskBytes', topics.ownerUsage.diskUsageOf(publisher, rules));
   }
@@ -132,7 +135,10 @@ function changeSettings(
   };
 }
 
-/** A version of the service begins. Its limits are the settings of the events. */
+/**
+ * Creates or configures the topic of events when a version of the service begins. The topic's settings come from that
+ * version's limits.
+ */
 export function configureEvents({ executor: { moment, rules }, state: { topics } }: TopicDependencies): void {
   const { eventDiskBytes, eventMaxAgeMs, whenEventsFull } = rules.limits;
   const settings = {
@@ -148,11 +154,16 @@ export function configureEvents({ executor: { moment, rules }, state: { topics }
   topics.configure(events, settings, moment.nowMs);
 }
 
-/** Remembers the new ids, as idempotency keys. @throws Rejection LIMIT_REACHED, before it has remembered any. */
+/**
+ * Removes the records whose ids are known already, and stores the new ids as idempotency keys.
+ *
+ * @throws Rejection LIMIT_REACHED, before it has stored any id.
+ */
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
   const { guard, state, rules, moment } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
-  // A key is sure to hold for keyTtlMs from its time on.
+  // A key is kept for `keyTtlMs` after its time. So the time is shifted, to keep the id for the topic's
+  // `duplicateWindowMs` instead.
   const timeMs = moment.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];

@@ -17,13 +17,19 @@ export interface PermissionQuestion {
   readonly fallback: boolean;
 }
 
-/** One version of the service. `isInLog` is false on the leader alone, where nothing replicated may change. */
+/**
+ * One version of the service. In its methods, `isInLog` is false for a call that runs on the leader alone, and must
+ * change nothing replicated.
+ */
 export interface TopicHost {
   readonly rules: RulesInForce;
   readonly moment: Moment;
   /** Runs a built-in call, and turns what it throws into its outcome. */
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
-  /** Call it within `runBuiltIn`. The permission gets a frozen copy of the value. */
+  /**
+   * Asks a permission of the service. Call it within `runBuiltIn`. The permission gets a frozen copy of the question's
+   * value.
+   */
   allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean;
 }
 
@@ -39,6 +45,6 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
-  /** That of the current version. */
+  /** The executor of the service's current version. */
   readonly executor: TopicHost;
 }

@@ -18,7 +18,10 @@ import type { Guard } from './guard.ts';
 type Changes = Partial<TopicSettings>;
 
 const MAX_ACCESS_LENGTH = 4096;
-/** A higher value of these keeps more, so the order of the programs that ask for them does not matter. */
+/**
+ * The settings for which a higher value keeps more data. If programs ask for different values, the highest wins, so the
+ * order in which they start does not matter.
+ */
 const KEEPING_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
 /** What a caller learns when it opens a topic that exists. */
@@ -41,7 +44,10 @@ export function withOrigin(setBy: SettingOrigins, changes: Changes, origin: 'pro
   return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
 }
 
-/** The part of a program's settings that a topic takes. A start of a program never deletes a message at once. */
+/**
+ * Selects those of a program's declared settings that the topic accepts. It accepts no limit that would delete a
+ * message at once, so starting a program never does that.
+ */
 export function declaredChangesOf({ settings, setBy, log }: Topic, given: Changes, nowMs: number): Changes {
   const { access, ...others } = given;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));

@@ -8,16 +8,16 @@ import type { Topics } from '../store/topics.ts';
 import { SharedWork } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The timers of handlers have ids from 1 on. */
+/** The id of the one timer for all topics. The timers of handlers have ids from 1 on. */
 export const TOPICS_TIMER_ID = 0;
-/** Deadlines that are closer than this share an entry of the log. */
+/** Deadlines that are closer together than this are handled in one log entry. */
 const TIMER_INTERVAL_MS = 10;
-/** Each job may have to read from the disk. */
+/** The most jobs that one log entry runs. It is small, because each job may make the leader read from the disk. */
 const JOBS_PER_ENTRY = 32;
 
 /**
- * Serves the earliest deadlines first. If more are due than one entry takes, their owners take turns, and each job gets
- * the same part of the entry's work.
+ * Runs the jobs that are due, the earliest first. If more are due than one log entry takes, their owners take turns.
+ * Each job gets an equal share of the entry's work.
  */
 export function onTopicsTimer({ executor: { moment, rules }, state }: TopicDependencies): void {
   const { topics } = state;

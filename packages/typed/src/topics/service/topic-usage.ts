@@ -6,9 +6,15 @@ import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/to
 import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
 
-/** Each sample takes a counter of the media driver. */
+/**
+ * The most topics, and the most consumers, that get metrics. It is limited because each sample takes a counter of the
+ * media driver.
+ */
 const SHOWN_COUNT = RESOURCES.consumerMetrics.limit;
-/** A consumer with a smaller lag is keeping up, so nobody misses its metrics. */
+/**
+ * Only consumers with at least this lag count against the limit for metrics. A consumer with a smaller lag is keeping
+ * up, so nobody misses its metrics.
+ */
 const NOTABLE_LAG_COUNT = 1000;
 
 /** For each resource, the usage of the owner or the topic that has least room. */
@@ -35,7 +41,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
       details: `topic=${crowded.name}`,
     },
     grants: { identity: undefined, used: grants.count, limit: RESOURCES.grants.limit },
-    // The owner that has most of them gets the last turn.
+    // This finds the owner with the most notable consumers, because that owner gets the last turn.
     consumerMetrics: {
       identity: inTurns(notable, notable.length).at(-1)?.owner,
       used: notable.length,
@@ -44,7 +50,7 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
   } satisfies Partial<Record<Resource, Usage>>;
 }
 
-/** The largest topics of each owner. */
+/** The topics that get metrics: the largest topics of each owner. */
 export function shownTopics({ all }: Topics): Topic[] {
   const used = [...all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
   return inTurns(
@@ -53,7 +59,10 @@ export function shownTopics({ all }: Topics): Topic[] {
   );
 }
 
-/** The consumers of each owner that have dead letters, and then those that are furthest behind. */
+/**
+ * The consumers that get metrics. For each owner, the consumers with dead letters come first, and then those that are
+ * furthest behind.
+ */
 export function shownConsumers(topics: Topics): { readonly topic: Topic; readonly consumer: Consumer }[] {
   return inTurns(
     rankedConsumers(topics).sort((a, b) => b.rank - a.rank),
@@ -70,7 +79,10 @@ function rankedConsumers({ all }: Topics) {
   );
 }
 
-/** How much of the events the slowest consumer lacks, if all of them have the same length. */
+/**
+ * Estimates the bytes of events that the slowest consumer has not read. It assumes that all events have the same
+ * length.
+ */
 function eventUsage({ log, consumers }: Topic, limit: number): Usage {
   const [slowest] = [...consumers.values()].sort((a, b) => a.offset - b.offset);
   if (slowest === undefined || log.isEmpty) {

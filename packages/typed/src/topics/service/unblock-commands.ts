@@ -9,11 +9,17 @@ import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { SharedWork } from './shared-work.ts';
 
-/** The waits that one entry ends, the work of each, and the rows that a unit of work looks at. */
+/**
+ * Limits and costs of `aeron.retryNow`: the most waits that one log entry ends, the work for ending one wait, and how
+ * many rows can be scanned for one unit of work.
+ */
 const MAX_RETRY_COUNT = 10_000;
 const RETRY_WORK = 16;
 const ROWS_PER_WORK = 4;
-/** An evicted instance learns of it with its next call, so only the latest are remembered. */
+/**
+ * How many evicted instances a consumer remembers. A few suffice, because an instance learns of its eviction with its
+ * next call.
+ */
 const MAX_EVICTED_COUNT = 16;
 
 type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;

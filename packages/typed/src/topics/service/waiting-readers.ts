@@ -25,10 +25,16 @@ import type { TopicDependencies } from './topic-host.ts';
 import { mayHaveAnswer, type WorkerWait, workerAnswerOf } from './worker-answers.ts';
 
 const MAX_REQUESTS_PER_READER = 8;
-/** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
+/**
+ * The most bytes that one log entry sends to the waiting reads of one caller. The caller's other reads get an empty
+ * answer, so the client sends them again, and they pass through admission.
+ */
 const SERVED_LENGTH = 4 * 1024 ** 2;
 const SERVED_READ_LENGTH = 16 * 1024;
-/** Decoding an event for a filter costs as much as sending this many bytes, also if the event is then left out. */
+/**
+ * The cost of decoding one event for a filter, expressed as bytes sent. It is charged even if the filter leaves the
+ * event out.
+ */
 const FILTERED_EVENT_LENGTH = 1024;
 const DONE: Outcome = { code: null, result: undefined };
 const TAKE_AGAIN: Outcome = {
@@ -60,7 +66,7 @@ export interface WaitRequest {
   readonly topic: Topic;
 }
 
-/** One loop of a client. */
+/** One loop of a client that reads messages, or waits for a consumer's name or for work. */
 interface Reader {
   readonly id: number;
   readonly session: ClientSession;
@@ -68,36 +74,40 @@ interface Reader {
   readonly wait: ReadWait | ConsumerWait | LeaseWait;
   /** The ids of the requests that wait, oldest first. */
   readonly requestIds: number[];
-  /** About the bytes that its answers have cost. */
+  /** The approximate cost of the reader's answers so far, in bytes. */
   servedLength: number;
   isWoken: boolean;
 }
 
 /** The readers of a topic that wait for the same thing, the longest waiting first. */
 interface Group {
-  /** That of its first reader. */
+  /** The wait of the group's first reader. */
   readonly wait: Reader['wait'];
   /** What was true when the group was last looked at. */
   seen: WaitInfo;
   readonly readers: Set<Reader>;
 }
 
-/** All that can end the wait of a read. */
+/** The values whose change can end the wait of a read. */
 interface WaitInfo {
   readonly nextOffset: number;
   readonly settings: TopicSettings;
   readonly rightsChangeCount: number;
-  /** That of the instance that has the name of the consumer. */
+  /** The epoch of the instance that holds the consumer's name. */
   readonly epoch: number | undefined;
 }
 
-/** The callers that may read a topic while these values stay the same. */
+/** An audience is the set of callers that may read a topic. It keeps its id while these values stay the same. */
 interface Audience extends Pick<WaitInfo, 'settings' | 'rightsChangeCount'>, Pick<Topic, 'owner'> {
   readonly id: number;
   readonly isReadAlike: boolean;
 }
 
-/** Runs a query with the rights of its session. @returns undefined if `run` does, because the query waits. */
+/**
+ * Runs a query with the rights of its session.
+ *
+ * @returns undefined if `run` returns undefined, which means that the query waits.
+ */
 export function attemptQuery(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -157,7 +167,10 @@ export class WaitingReaders {
     this.#serve(reader);
   }
 
-  /** @returns an id that changes whenever a caller may have lost its right to read, unless code decides that. */
+  /**
+   * @returns the id of the topic's audience. The id changes whenever a caller may have lost its right to read, except
+   * where the service's code decides about that right.
+   */
   audienceOf(guard: Guard, topic: Topic): number {
     const isReadAlike = guard.isReadAlike(topic);
     const { rightsChangeCount } = this.#dependencies.state.topics;
@@ -203,11 +216,11 @@ export class WaitingReaders {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // Its workers may have come back in another session, and now need a new credit.
+    // The session's workers may have reconnected in another session, and must now be told to send a new credit.
     this.#lookAtAll();
   }
 
-  /** The clients send their requests again to each new leader. */
+  /** Drops all readers, because the clients send their requests again to each new leader. */
   onNewLeader(): void {
     for (const readers of this.#bySession.values()) {
       for (const reader of readers.values()) {
@@ -222,7 +235,10 @@ export class WaitingReaders {
     }
   }
 
-  /** Each group is looked at once, so that many waits cost nothing while none of them can be answered. */
+  /**
+   * Answers the readers of a topic that has changed. It checks each group of readers only once, so many waits cost
+   * nothing while none of them can be answered.
+   */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.moment;
@@ -250,7 +266,8 @@ export class WaitingReaders {
       const { session, wait, servedLength } = reader;
       const identity = identityOf(session);
       if (sent.isFull(identity, SERVED_LENGTH)) {
-        // A woken instance asks for its name or its work, and so learns what has changed.
+        // The caller has had its share of this entry, so the wait ends with an empty answer. A woken instance then asks
+        // for its name or its work, and so learns what has changed.
         const woken = wait.call === 'aeron.await' ? DONE : TAKE_AGAIN;
         this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : woken);
       } else {
@@ -309,7 +326,8 @@ export class WaitingReaders {
       return undefined;
     }
     if (wait.consumer === null && wait.epoch !== 0 && reader.session.isCongested) {
-      // A full queue would end the session of a gateway, with all its clients. It asks again when it has read this.
+      // The gateway's session is congested, and a full queue would end it with all its clients. So send an empty
+      // answer. The gateway asks again once it has read that answer.
       return nothingAt(wait.from);
     }
     const filter = guard.filterOf(topic, wait.only, wait.consumer);

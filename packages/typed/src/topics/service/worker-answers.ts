@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the leader tells a worker that waits. Only the member that answers does this, so it may read its disk. */
+/**
+ * Builds the leader's answer to a worker that waits. This code runs only on the member that answers, so it may read
+ * from that member's disk.
+ */
 
 import type { ClientSession } from '@aeron/cluster';
 import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/services/internal';
@@ -23,7 +26,7 @@ export interface WorkerWait {
   readonly knowsLimit: boolean;
 }
 
-/** A quick test that reads no file. It is true whenever `workerAnswerOf` has something. */
+/** A quick test that reads no file. It is true whenever `workerAnswerOf` would return an answer. */
 export function mayHaveAnswer(topics: Topics, consumer: SharedConsumer, wait: WorkerWait, nowMs: number): boolean {
   const { deliveries } = consumer;
   const instance = deliveries.workers.find(wait.instance, wait.caller);
@@ -64,7 +67,8 @@ export function workerAnswerOf(
   if (!isStored(topic, messageIndex.offset)) {
     return received;
   }
-  // A take asks for the leader entry again. Damage ends the worker only when all that is before it is done.
+  // If the next message is readable, wake the worker, because its take asks for the leader entry again. A damaged
+  // message fails the worker only when all messages before it are done.
   const reader = topics.readerOf(topic);
   return (
     (workers.heldCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&
@@ -72,7 +76,10 @@ export function workerAnswerOf(
   );
 }
 
-/** Whether a take would renew a credit, tell the worker something, or hand out what the last entry had no work for. */
+/**
+ * Whether the worker should send a take now. That is so if a take would renew its credit, tell it something new, or
+ * give out messages for which the last entry had no work budget left.
+ */
 function owesTake(
   { ownerUsage }: Topics,
   consumer: SharedConsumer,
@@ -105,7 +112,10 @@ function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: 
   );
 }
 
-/** Adds the records to a lease that the members have agreed on. It ends before a message that it can't read or send. */
+/**
+ * Adds the records to a lease that the members have agreed on. The records end before the first message that can't be
+ * read or sent.
+ */
 function withRecords(
   topics: Topics,
   { dead, deliveries, policy }: SharedConsumer,
@@ -125,7 +135,8 @@ function withRecords(
   let room = answerLengthOf(session);
   let batch: Batch | undefined;
   let reader = ofMessages;
-  // A reset forgets which message follows which, so the worker gets them all as unread, and gives them back.
+  // After a reset, the order within each key is unknown. So no record is sent: the worker gets all messages as unread,
+  // and gives them back.
   const count = deliveries.scalars.isReset ? 0 : ids.length;
   for (let index = 0; index < count; index++) {
     const row = table.find(ids[index] as number);
@@ -181,7 +192,12 @@ function withRecords(
   };
 }
 
-/** @returns undefined if the filter refuses the worker, but has let earlier messages pass. */
+/**
+ * Applies the filter to one record of a lease.
+ *
+ * @returns undefined if the filter throws for a record that is not the first. For the first record, the error is
+ * rethrown.
+ */
 function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean | undefined {
   try {
     return filter(record);
@@ -189,11 +205,11 @@ function passes(filter: RecordFilter, record: Buffer, isFirst: boolean): boolean
     if (isFirst) {
       throw thrown;
     }
-    return undefined; // the message is given back, and is then the first of a lease
+    return undefined; // the worker gives this message back, and the error is thrown when it is the first of a lease
   }
 }
 
-/** Copies neighbouring records in one step. */
+/** Collects the records of an answer. Records that are adjacent in a batch are copied in one step. */
 class RecordList {
   readonly #parts: Buffer[] = [];
   #batch: Batch | undefined;

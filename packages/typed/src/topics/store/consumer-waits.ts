@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the planned waits of a consumer from the others. It changes no state. See ADR 275. */
+/**
+ * Distinguishes a consumer's planned waits, such as delays and retries, from messages that are overdue. It changes no
+ * state. See ADR 275.
+ */
 import type { ConsumerInfo } from '@aeron/services/internal';
 import { IS_SENT_BACK, WAS_DELAYED } from './deliveries.ts';
 import { DELAYED, HELD, NONE, POSSIBLE_POISON, READY, RETRY } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
-/** A stuck consumer asks for the same times again and again, and each may cost a read from the disk. */
+/**
+ * Caches the time at which a message was stored. For a stuck consumer, the same time is needed again and again, and
+ * each lookup may cost a read from the disk.
+ */
 const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
-/** All that a `ConsumerInfo` has, with the parts that need a clock and the files. */
+/** Returns a complete `ConsumerInfo`, including the fields that need a clock and the files. */
 export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
   const info = { ...consumerInfo(topic, consumer), lagMs };
@@ -41,7 +47,8 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
       dueMs = Math.min(dueMs, mark[row]);
     }
     if (oldest === NONE && failureCount[row] === 0) {
-      // A key that is slower than its publisher has fresh marks, so the age of its next message counts too.
+      // If a key is handled more slowly than it is published, the marks of its messages are always recent. So the age
+      // of its next message counts too.
       const waiting = state[row] === HELD ? next[row] : isQueued && mark[row] <= nowMs ? row : NONE;
       oldest = waiting !== NONE && (flags[waiting] & (IS_SENT_BACK | WAS_DELAYED)) === 0 ? waiting : NONE;
     }
@@ -50,7 +57,7 @@ function waitsOf(topics: Topics, { dead, deliveries: { table } }: SharedConsumer
   return { retryingCount, delayedCount, dueMs: Math.min(dueMs, oldestMs) };
 }
 
-/** Of the messages that the consumer has not looked at, because no worker has room. */
+/** The earliest due time among the messages that the consumer has not taken in yet, because no worker has room. */
 function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number): number {
   const { dead, deadOffset, messageIndex, deadLetterIndex } = consumer;
   const { offset, dueMs } = messageIndex.firstDue(nowMs);
@@ -59,7 +66,11 @@ function unseenDueMsOf(topics: Topics, consumer: SharedConsumer, nowMs: number):
   return Math.min(letterMs, Math.max(dueMs, storedMsOf(topics, dead.root, offset, messageIndex)));
 }
 
-/** @returns Infinity if there is no message from that offset on. */
+/**
+ * Returns the time at which the first retained message from `wanted` on was stored.
+ *
+ * @returns Infinity if there is no such message.
+ */
 function storedMsOf(topics: Topics, topic: Topic, wanted: number, asker: object): number {
   const { log } = topic;
   const offset = log.skipLost(Math.max(wanted, log.firstOffset));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What becomes of the messages of a shared consumer. These are pure rules: they know offsets and hashes of keys, and no
- * bytes. `hand-out.ts` decides which worker gets which. See ADR 268 and ADR 269.
+ * The states through which each message of a shared consumer passes. These are pure rules: they know the offsets of
+ * messages and the hashes of their keys, but no payloads. `hand-out.ts` decides which worker gets which message. See
+ * ADR 268 and ADR 269.
  *
  * ```text
  *  DELAYED ──▶ BEHIND its key ──▶ READY ──▶ HELD ──▶ done
@@ -10,14 +11,16 @@
  *                      its worker is lost   RETRY, POSSIBLE_POISON ──▶ DYING, at the last failure ──▶ dead letter
  * ```
  *
- * 1. Of the messages of one key, only the first is given out, or a run that begins with it.
- * 2. A message that is done is done, whoever says so and however late. Only the messages before it must be done too.
- * 3. A message is charged only for a failure of its own. A worker that is lost marks its messages as possible poison
- * messages.
- * 4. Whatever makes a message come again leaves a reason in its row.
+ * 1. Of the messages with one key, a worker gets only the first, or several consecutive ones that begin with the first.
+ * 2. A report that a message is done counts, from any worker and however late, if the earlier messages with its key
+ *    are done too.
+ * 3. Only a message's own failures count against it. When a worker is lost, its messages become possible poison
+ *    messages.
+ * 4. When a message is to be delivered again, its row records the reason.
  *
- * The `mark` of a row is its due time while it waits, and the number of its lease while it is held. After its worker
- * was lost, it is that number with a minus sign: so it is due, and a late report can still be matched to it.
+ * The `mark` of a row is the message's due time while it waits, and the number of its lease while it is held. After
+ * the worker was lost, the mark is the negated lease number. As a time, that is in the past, so the message is due. And
+ * a late report can still be matched to the lease.
  */
 
 import { fail, mix } from '@aeron/core/internal';
@@ -48,25 +51,28 @@ import {
 import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
 
-/** The flags of a row. Snapshots have these numbers. */
+/** The flags of a row. Snapshots store these numbers, so they must not change. */
 export const IS_SENT_BACK = 1;
-/** No message of its key is before it. */
+/** The message is the first in the queue of its key. */
 const IS_FIRST = 2;
-/** All messages of its key that are before it are done. */
+/** All earlier messages of the same key are done. */
 const IS_NEXT = 4;
-/** It is done, but another worker still holds it or an earlier message of its key. */
+/** The message is done, but another worker still holds it, or holds an earlier message of its key. */
 export const IS_DONE = 8;
 export const IS_POSSIBLE_POISON = 16;
-/** Its worker has said that it runs this possible poison message now. */
+/** The message is a possible poison message, and its worker has reported that it is running it now. */
 const IS_ON_TRIAL = 32;
-/** Its age says nothing about its consumer. */
+/** The message had a delay, so its age does not show whether its consumer is behind. */
 export const WAS_DELAYED = 64;
 
-/** A message whose publishes were refused has not failed, so the options of the consumer do not apply. */
+/**
+ * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's
+ * retry options do not apply.
+ */
 const REFUSAL_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
-/** The least wait of a message that can't become a dead letter now. */
+/** The shortest wait before a message that can't become a dead letter now is delivered again. */
 const KEPT_WAIT_MS = 10_000;
-/** What is kept of the error of a dying message while memory is scarce. */
+/** The error text of a dying message is cut to this length while memory is scarce. */
 const SHORT_ERROR_LENGTH = 200;
 
 export interface Circumstances {
@@ -81,11 +87,14 @@ export interface MessagePlace {
   /** Whether it is a dead letter that was sent back. Then the offset is one of the consumer's dead letters. */
   readonly isSentBack: boolean;
   readonly offset: number;
-  /** That of its record. */
+  /** The length of the message's record, in bytes. */
   readonly length: number;
 }
 
-/** A message that waits for the leader to read it for its dead letter. */
+/**
+ * A message that has failed for the last time. It waits until the leader has read its record, and then becomes a dead
+ * letter.
+ */
 export interface Dying extends MessagePlace {
   readonly id: number;
   readonly deliveryCount: number;
@@ -101,26 +110,38 @@ export class Deliveries {
   /** By id, oldest first. */
   readonly dying = new Map<number, Dying>();
   readonly scalars: {
-    /** An earlier lease was given out by another consumer of this name, for other ids. */
+    /**
+     * The lowest lease number of this consumer. A lower number comes from an earlier consumer with this name, whose ids
+     * meant other messages.
+     */
     readonly firstLease: number;
     nextId: number;
-    /** It has taken in a message before this offset only if it was reset. */
+    /**
+     * The offset after the newest message that was ever taken in. A message before it is taken in again only after a
+     * reset.
+     */
     seenOffset: number;
-    /** The messages before this id have been checked against retention, and all that are before that offset. */
+    /**
+     * The progress of `sweep`. All messages before `sweptId`, and all before `sweptOffset`, have been checked against
+     * retention.
+     */
     sweptId: number;
     sweptOffset: number;
     sentBackCount: number;
     expiredCount: number;
     /** The expired messages of which no worker has been told. */
     untold: TakeResult['expired'];
-    /** After a reset, it hands out nothing until the workers have ended what they hold. */
+    /** True after a reset. The consumer then gives out no message until the workers have ended those that they hold. */
     isReset: boolean;
   };
   #errors: ErrorTexts;
   #dyingLength = 0;
   readonly #seed: number;
 
-  /** @param from the next lease of a new consumer, or a snapshot, whose rows `table.load` must get next. */
+  /**
+   * @param from for a new consumer, the number of its first lease. Otherwise the state from a snapshot, whose rows must
+   * be passed to `table.load` next.
+   */
   constructor(seed: number, from: number | StoredDeliveries) {
     const stored = typeof from === 'number' ? undefined : from;
     this.#seed = seed;
@@ -161,12 +182,15 @@ export class Deliveries {
     };
   }
 
-  /** An estimate that is the same on all members. */
+  /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
     return ROW_LENGTH * this.table.count + this.workers.memoryLength + this.#errors.memoryLength + this.#dyingLength;
   }
 
-  /** The lowest offset among the messages of the topic itself; Infinity if there is none. */
+  /**
+   * The lowest offset among the messages in the table, not counting dead letters that were sent back; Infinity if there
+   * is none.
+   */
   get lowestOffset(): number {
     const { table } = this;
     const { state, flags, offset } = table.columns;
@@ -181,7 +205,7 @@ export class Deliveries {
     return this.#errors.textOf(this.table.columns.error[row]);
   }
 
-  /** Why the message of a row comes again, or has come again if it is held. */
+  /** Why the message of a row will be delivered again or, if it is held, why it was delivered again. */
   reasonOf(row: number): RepeatReason | undefined {
     const { mark, reason } = this.table.columns;
     return mark[row] < 0 ? 'lost' : REPEAT_REASONS[reason[row] - 1];
@@ -192,7 +216,11 @@ export class Deliveries {
     return ids.filter((id) => this.#isHeld(this.table.find(id), number));
   }
 
-  /** Takes in the next message. The caller goes on with `delay`, or with `lineUp`. @returns its row. */
+  /**
+   * Adds the next message to the table. The caller must then call `delay` or `lineUp`.
+   *
+   * @returns the message's row.
+   */
   add(offset: number, key: number, length: number, isSentBack: boolean): number {
     const { scalars } = this;
     const row = this.table.append(scalars.nextId++, offset, key, length);
@@ -215,7 +243,11 @@ export class Deliveries {
     this.table.ready.push(row);
   }
 
-  /** A message gets its place in its key. The caller goes on with `hold` or `put`. @returns the row before it. */
+  /**
+   * Appends a message to the queue of its key. The caller must then call `hold` or `put`.
+   *
+   * @returns the row before it in that queue, or NONE.
+   */
   lineUp(row: number): number {
     const before = this.table.lineUp(row);
     if (before === NONE) {
@@ -238,7 +270,7 @@ export class Deliveries {
     this.#countRetry(row, lease.instance, 1);
   }
 
-  /** Ends the present state of a row, whichever that is. */
+  /** Removes a row from its lease, from its queue or from the dying messages, and leaves it in the state BEHIND. */
   takeOut(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
@@ -254,7 +286,10 @@ export class Deliveries {
     state[row] = BEHIND;
   }
 
-  /** Lets a row that has been taken out wait until it is first in its key, and until the mark. */
+  /**
+   * Makes a row wait after `takeOut`. The row can be given out once it is the first of its key and `dueMark` has been
+   * reached.
+   */
   put(row: number, dueMark: number, nowMs: number): void {
     const { mark, state, flags, failureCount } = this.table.columns;
     mark[row] = dueMark;
@@ -271,7 +306,10 @@ export class Deliveries {
     }
   }
 
-  /** Forgets a message that is first in its key or delayed, and those behind it that are done. */
+  /**
+   * Removes a message that is delayed or is the first of its key. It also removes the following messages of that key
+   * that are already done.
+   */
   end(first: number, nowMs: number): void {
     const { table } = this;
     const { next, mark, state, flags, error } = table.columns;
@@ -323,7 +361,8 @@ export class Deliveries {
     } else if (flags[row] & IS_FIRST && (isOwn || state[row] !== HELD)) {
       this.end(row, nowMs);
     } else {
-      // The key is not free before the other worker has stopped. Whatever that reports, this does not come again.
+      // Another worker still holds this message or an earlier one of its key, so the key is not free until that worker
+      // has stopped. Only mark the message as done. It is not delivered again, whatever that worker reports.
       if (isOwn) {
         this.takeOut(row);
       }
@@ -334,7 +373,11 @@ export class Deliveries {
     }
   }
 
-  /** Applies the report of a worker. @returns the ids in `extended` that it must not go on with. */
+  /**
+   * Applies the report of a worker.
+   *
+   * @returns the ids in `extended` on which the worker must stop working.
+   */
   settle({ done, failed, returned, extended }: WorkReport, circumstances: Circumstances): number[] {
     const { nowMs } = circumstances;
     for (const { lease, ids } of done) {
@@ -346,14 +389,15 @@ export class Deliveries {
     for (const { lease, ids } of returned) {
       this.giveBack(lease, ids, nowMs);
     }
-    // Otherwise a worker could make its leases take far more memory than their messages.
+    // Trim the id lists of the leases. Otherwise a worker could make its leases take far more memory than their
+    // messages.
     for (const { lease: number } of [...done, ...failed, ...returned]) {
       this.tidy(number);
     }
     return extended.filter((each) => !this.#extend(each, nowMs)).map(({ id }) => id);
   }
 
-  /** Forgets the ids that a lease no longer holds, if they are most. */
+  /** Removes from a lease's list the ids that it no longer holds, if they are more than half of the list. */
   tidy(number: number): void {
     const lease = this.workers.leases.get(number);
     if (lease !== undefined) {
@@ -361,7 +405,10 @@ export class Deliveries {
     }
   }
 
-  /** No handler has seen these messages. If their worker was thought lost, they are cleared again. */
+  /**
+   * Takes back messages that no handler has seen. If their worker was considered lost, they stop being possible poison
+   * messages.
+   */
   giveBack(lease: number, ids: readonly number[], nowMs: number): void {
     const { mark, flags, deliveryCount } = this.table.columns;
     for (const id of ids) {
@@ -375,14 +422,18 @@ export class Deliveries {
     }
   }
 
-  /** Takes from a worker the messages whose leases are over. @returns when the next one is. */
+  /**
+   * Takes from a worker the messages whose leases have ended.
+   *
+   * @returns the time at which its next lease ends.
+   */
   expire(instance: Instance, circumstances: Circumstances, endMs = circumstances.nowMs): number {
     if (instance.untilMs > endMs) {
       return instance.heldCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
     }
     let dueMs = Number.POSITIVE_INFINITY;
-    // The worker can have been running only so many of them. The others are possible poison messages if they are lost a
-    // second time.
+    // The worker can have been running at most `concurrency` messages, so only that many become possible poison
+    // messages. The others become so only if they are lost a second time.
     let runningCount = instance.credit.concurrency;
     for (const lease of [...instance.leases]) {
       for (const id of this.idsOf(lease)) {
@@ -401,13 +452,16 @@ export class Deliveries {
     return dueMs;
   }
 
-  /** Whether a message waits for no earlier one that is not done. */
+  /** Whether a message is not waiting for an earlier, unfinished message of its key. */
   isNext(row: number): boolean {
     const { state, flags } = this.table.columns;
     return state[row] === DELAYED || (flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT;
   }
 
-  /** An operator ends a message that `isNext`. That is like the late report of a worker that never held it. */
+  /**
+   * Ends a message for an operator. `isNext` must be true for it. This acts like a late report of `done` from a worker
+   * that never held the message.
+   */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
     if (state[row] === DELAYED) {
@@ -444,7 +498,10 @@ export class Deliveries {
     this.#repeat(row, 'kept', nowMs + Math.max(waitMs, KEPT_WAIT_MS), nowMs);
   }
 
-  /** Forgets a waiting message that retention has deleted. A worker will be told. */
+  /**
+   * Removes a waiting message that retention has deleted. A worker is told with its next take that the message has
+   * expired.
+   */
   drop(row: number, nowMs: number): void {
     this.countExpired(this.table.columns.offset[row], 1);
     this.end(row, nowMs);
@@ -458,9 +515,10 @@ export class Deliveries {
   }
 
   /**
-   * Drops the waiting messages before an offset. One that is held now is dropped if it is to come again.
+   * Drops the waiting messages before `firstOffset`, which retention has deleted. A message that a worker holds now is
+   * dropped later, if it would be delivered again.
    *
-   * @returns whether it has looked at all of them.
+   * @returns whether it has checked all such messages.
    */
   sweep(firstOffset: number, nowMs: number, mayGoOn: () => boolean): boolean {
     const { scalars, table } = this;
@@ -488,7 +546,10 @@ export class Deliveries {
     return true;
   }
 
-  /** The consumer moves. It keeps only the held and the dying messages, which end whatever becomes of them. */
+  /**
+   * Forgets the messages when the consumer is reset. Only the held and the dying messages stay, and none of them is
+   * delivered again, whatever its result.
+   */
   reset(): void {
     const { columns } = this.table;
     const held = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
@@ -506,7 +567,7 @@ export class Deliveries {
     }
   }
 
-  /** A function of its own, or V8 would compile all of `settle` anew for each new kind of report. */
+  /** This is a separate function, because V8 would otherwise recompile all of `settle` for each new kind of report. */
   #allDone(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
@@ -524,7 +585,7 @@ export class Deliveries {
       this.#lose(row, true, circumstances);
       return;
     }
-    // Its worker has lived to tell of it.
+    // The worker has survived to report the failure, so this is not a poison message.
     this.takeOut(row);
     flags[row] &= ~IS_POSSIBLE_POISON;
     if ((flags[row] & IS_FIRST) === 0) {
@@ -548,7 +609,11 @@ export class Deliveries {
     }
   }
 
-  /** @param row one that is first in its key, and has been taken out. */
+  /**
+   * Counts a failure against a message, which is then retried or becomes a dying message.
+   *
+   * @param row must be the first of its key, and must have been taken out with `takeOut`.
+   */
   #charge(row: number, failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>, circumstances: Circumstances): void {
     const { policy, nowMs, isScarce } = circumstances;
     const { reason, error, next } = failure;
@@ -603,7 +668,10 @@ export class Deliveries {
     return row !== NONE && state[row] === HELD && mark[row] === lease;
   }
 
-  /** @returns NONE unless this lease holds the message, or has lost it and no other has held it since. */
+  /**
+   * @returns the message's row if this lease holds the message, or has lost it and no other lease has held it since.
+   * Otherwise NONE.
+   */
   #lastDeliveredBy(lease: number, id: number): number {
     const row = this.table.find(id);
     return this.#isHeld(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)
@@ -634,7 +702,7 @@ export class Deliveries {
   }
 }
 
-/** A text must come back unchanged from a snapshot. */
+/** Replaces lone surrogates and byte order marks with `?`, so that the text comes back unchanged from a snapshot. */
 export function wellFormed(text: string): string {
   return text.replace(/[\p{Cs}\ufeff]/gu, '?');
 }

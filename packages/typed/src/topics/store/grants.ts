@@ -7,7 +7,8 @@ export class Grants {
   /** By caller, and then by pattern. */
   readonly #byCaller = new Map<string, Map<string, Grant>>();
   /**
-   * The lengths of the prefixes in all patterns so far. A name is looked up by these, however many grants there are.
+   * The lengths of the prefixes in all patterns so far. A lookup tries only the name's prefixes of these lengths, so
+   * its cost does not depend on the number of grants.
    */
   readonly #prefixLengths = new Set<number>();
 
@@ -25,7 +26,7 @@ export class Grants {
     return this.#byCaller.get(caller)?.get(topics)?.rights ?? [];
   }
 
-  /** Replaces the grant with this caller and this pattern. One without rights is deleted. */
+  /** Replaces the grant with this caller and this pattern. A grant without rights is deleted. */
   set({ caller, topics, rights }: Grant): void {
     const grants = this.#byCaller.get(caller) ?? new Map<string, Grant>();
     this.count -= grants.delete(topics) ? 1 : 0;
@@ -46,7 +47,10 @@ export class Grants {
   }
 }
 
-/** The names by which a grant or an ACL can mean a caller. One without a name can be given nothing. */
+/**
+ * The names by which a grant or an ACL can refer to a caller. A caller without a name has none, so it can't be given
+ * any right.
+ */
 export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
 }

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Which worker gets which messages. These are pure rules. See ADR 268 and ADR 270.
+ * Decides which worker gets which messages. This is pure logic, without I/O. See ADR 268 and ADR 270.
  *
- * A worker that has left a credit gets one lease. Retries and possible poison messages fill at most half of its places,
- * so that healthy keys go on however many of those are due.
+ * A worker that has sent a credit, which says how much it can take, gets one lease. Retries and possible poison
+ * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
  */
 import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REPEAT_LENGTH } from '@aeron/services/internal';
 import { type Deliveries, IS_DONE, IS_POSSIBLE_POISON, IS_SENT_BACK } from './deliveries.ts';
 import { BEHIND, DELAYED, HELD, NONE, RETRY } from './message-table.ts';
 import { type Instance, type Lease, roomOf } from './workers.ts';
 
-/** Retries wait while so many messages wait for their dead letters, because each of those has its error. */
+/**
+ * No retry is given out while this many messages wait to become dead letters, because each of those keeps its error
+ * text in memory.
+ */
 const MAX_DYING_COUNT = 1000;
 /** The leader reads about this many spans for one lease. */
 const MAX_SPAN_COUNT = 48;
@@ -18,15 +21,18 @@ const MAX_SPAN_COUNT = 48;
 /** What a hand-out needs from the topic. */
 export interface Supply {
   readonly nowMs: number;
-  /** The messages that `takeIn` has at hand, and has room for. */
+  /** How many new messages `takeIn` can add now. They are in the message index, and fit into memory. */
   readonly unseenCount: number;
   /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
   takeIn(): number;
-  /** @returns whether the message is still stored. If it is not, it has been ended. */
+  /** @returns whether the message is still stored. If not, this call has ended the message. */
   keeps(row: number): boolean;
-  /** The same number for the messages that the leader will probably read together. */
+  /**
+   * Estimates which span of the files holds a message. Messages with the same number will probably be read together by
+   * the leader.
+   */
   spanOf(offset: number, isSentBack: boolean): number;
-  /** Counts the work for one step. */
+  /** Counts the work for one step, and returns whether the work budget allows it. */
   mayGoOn(): boolean;
   nextLease(): number;
   onLease(lease: Lease, spanCount: number): void;
@@ -40,7 +46,7 @@ export function handOut(deliveries: Deliveries, supply: Supply): void {
     if (supply.unseenCount === 0 && dueMs > supply.nowMs) {
       return;
     }
-    // Idle workers share a few messages evenly.
+    // Each worker gets at most an even share, so that a few messages are spread over all idle workers.
     new Grant(deliveries, supply, instance).fill(Math.ceil((supply.unseenCount + table.ready.size) / leftCount--));
     if (!supply.mayGoOn()) {
       return;
@@ -72,13 +78,16 @@ class Grant {
   readonly #deliveries: Deliveries;
   readonly #supply: Supply;
   readonly #lease: Lease;
-  /** These come last in the lease. The leader may not read all of it, and they are scattered over the files. */
+  /**
+   * The retries come last in the lease, because they are scattered over the files, and the leader may stop reading
+   * before the end of a lease.
+   */
   readonly #retryIds: number[] = [];
   readonly #spans = new Set<number>();
   #lastSpan = Number.NaN;
   #roomCount: number;
   #roomLength: number;
-  /** How many more keys it gets. */
+  /** How many more keys the worker may get in this lease. */
   #keyCount = 0;
   #isFirstStep = true;
 
@@ -92,7 +101,7 @@ class Grant {
     this.#lease = {
       number: supply.nextLease(),
       instance,
-      // The cluster's time is rounded down twice.
+      // Subtract 1 ms, because both cluster times are rounded down.
       startMs: clockMs + Math.max(0, nowMs - (instance.takenMs ?? nowMs) - 1),
       untilMs: nowMs + leaseMs,
       ids: [],
@@ -124,7 +133,10 @@ class Grant {
     }
   }
 
-  /** Each worker that is served gets a step, however little work is left for its consumer. */
+  /**
+   * Whether the lease may grow by another step. Each worker that is served gets at least one step, however little work
+   * budget its consumer has left.
+   */
   #mayGoOn(): boolean {
     const mayGoOn = this.#supply.mayGoOn() || this.#isFirstStep;
     this.#isFirstStep = false;
@@ -147,7 +159,11 @@ class Grant {
     }
   }
 
-  /** @returns the rows that it has given. */
+  /**
+   * Adds the ready messages that are due to the lease.
+   *
+   * @returns the rows that it has added.
+   */
   #addReady(): number[] {
     const deliveries = this.#deliveries;
     const { nowMs } = this.#supply;
@@ -166,7 +182,10 @@ class Grant {
     return rows;
   }
 
-  /** The keys take turns, so the lease stays close to the order of the files. */
+  /**
+   * Adds further messages of the keys that the lease already has. The keys take turns, so the lease stays close to the
+   * order of the files.
+   */
   #addRuns(rows: number[]): void {
     const { next, place, state, flags } = this.#deliveries.table.columns;
     const { runLength } = this.#lease.instance.credit;
@@ -190,7 +209,7 @@ class Grant {
     const supply = this.#supply;
     const { number, ids, instance } = this.#lease;
     const { nowMs } = supply;
-    // A delayed message that is due must get its place in its key before the newer ones do.
+    // Stop if a delayed message is due. It must enter the queue of its key before newer messages do.
     while (supply.unseenCount > 0 && deliveries.table.ready.dueMs > nowMs && this.#keyCount > 0 && this.#mayGoOn()) {
       const row = supply.takeIn();
       if (row === NONE) {
@@ -214,7 +233,11 @@ class Grant {
     }
   }
 
-  /** @returns false if the lease is full. Its first message always fits. */
+  /**
+   * Adds one message to the lease.
+   *
+   * @returns false if the lease is full. The first message of a lease always fits.
+   */
   #give(row: number, placeInRun: number, ids: number[]): boolean {
     const { id, offset, length, mark, reason, flags, place } = this.#deliveries.table.columns;
     const lease = this.#lease;

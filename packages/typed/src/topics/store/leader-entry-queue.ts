@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The topics and the shared consumers that wait for a leader entry. See ADR 262. */
 
-/** Each owner has a queue, and only this many of its leader entries are on their way. So no owner delays another. */
+/**
+ * The most leader entries that are in flight for one owner. Each owner has its own queue, so no owner delays another.
+ */
 const ASKED_COUNT = 4;
 
 /** What a leader entry is about. The subject may have been deleted before that entry is applied. */
@@ -32,8 +34,10 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject from a snapshot. If its leader entry was due, the consensus module has that already.
-   * @returns its place, from 1 on.
+   * Adds a subject without making its leader entry due. That suits a subject from a snapshot: if its leader entry was
+   * due, the consensus module already has it.
+   *
+   * @returns the subject's place in its owner's queue, counted from 1.
    */
   add(subject: LeaderEntrySubject): number {
     const queue = this.#byOwner.get(subject.owner) ?? new Map<string, LeaderEntrySubject>();
@@ -41,7 +45,10 @@ export class LeaderEntryQueue {
     return queue.size;
   }
 
-  /** The leader entry has come, so the next subject of its owner gets a turn, unless this one keeps it. */
+  /**
+   * Call it when a subject's leader entry has arrived. The owner's next subject then gets a turn, unless `keepsTurn` is
+   * true.
+   */
   onLeaderEntry(subject: LeaderEntrySubject, keepsTurn: boolean): void {
     if (keepsTurn) {
       this.due.push(subject);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The key, the length and the due time of the next messages of a shared consumer. That is all that the members need to
- * hand them out, so they read no file for it. It comes from the entry that publishes them, or else from a leader entry.
- * See ADR 262.
+ * A message index holds the key hash, the length and the due time of a shared consumer's next messages. That is all
+ * that the members need to give the messages to workers, so they read no file for it. The data comes from the log entry
+ * that publishes the messages, or else from a leader entry. See ADR 262.
  */
 import {
   bufferOf,
@@ -20,7 +20,7 @@ const NO_ROWS = new Uint8Array(0);
 
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
 
-/** Describes at most `count` of the records, which were stored at that time. */
+/** Builds the index rows for at most `count` of the records, which were stored at `timeMs`. */
 export function indexRowsOf(records: Uint8Array, count: number, timeMs: number): Uint8Array {
   const rows = Buffer.allocUnsafe(count * INDEX_ROW_LENGTH);
   const view = viewOf(rows);
@@ -60,12 +60,12 @@ export class MessageIndex {
     return this.#buffer.subarray(this.#start, this.#start + INDEX_ROW_LENGTH * this.count);
   }
 
-  /** An estimate that is the same on all members. */
+  /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
     return 2 * INDEX_ROW_LENGTH * this.count;
   }
 
-  /** These three describe the first message, which must exist. */
+  /** `keyHash`, `length` and `dueMs` describe the first message, which must exist. */
   get keyHash(): number {
     return this.#view.getFloat64(this.#start, true);
   }
@@ -78,7 +78,7 @@ export class MessageIndex {
     return this.#view.getFloat64(this.#start + 12, true);
   }
 
-  /** @returns 0 if the message has no due time, or is not described. */
+  /** @returns 0 if the message has no due time, or is not in this index. */
   dueMsAt(offset: number): number {
     const index = offset - this.offset;
     return index < 0 || index >= this.count
@@ -115,7 +115,10 @@ export class MessageIndex {
     this.offset++;
   }
 
-  /** Forgets its messages, unless it begins at this offset. It also gives back the memory that it does not need. */
+  /**
+   * Makes the index begin at `offset`. If it began elsewhere, it forgets all its messages. It also releases the memory
+   * that it does not need.
+   */
   moveTo(offset: number): void {
     if (offset !== this.offset) {
       this.offset = offset;

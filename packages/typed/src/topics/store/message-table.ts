@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The memory of `Deliveries`: one row for each message that a shared consumer has taken in, and has not ended. Rows are
- * in typed arrays, so that a million of them fit 70 MiB. They are in the order of their ids. See ADR 270.
+ * The storage of `Deliveries`: one row for each message that a shared consumer has taken in and has not ended. The rows
+ * are in typed arrays, so that a million of them fit into 70 MiB. They are sorted by id. See ADR 270.
  *
- * The numbers of rows differ between the members, and change in `append`. Nothing replicated may depend on them.
+ * Row numbers differ between the members, and can change in `append`. Nothing replicated may depend on them.
  */
 
 import { mix } from '@aeron/core/internal';
 import { NO_KEY } from '@aeron/services/internal';
 
 export const NONE = -1;
-/** The columns, a place in a queue, and a slot and a half for the key. */
+/**
+ * The bytes that one row takes: its columns, its place in a queue, and one and a half slots in the hash table of keys.
+ */
 export const ROW_LENGTH = 68;
 
-/** The states of a row. Snapshots have these numbers. */
+/** The states of a row. Snapshots store these numbers, so they must not change. */
 export const ENDED = 0;
-/** It waits for its time, and is not in the line of its key yet. */
+/** The message waits for its due time, and is not yet in the queue of its key. */
 export const DELAYED = 1;
 export const BEHIND = 2;
 export const READY = 3;
@@ -55,25 +57,31 @@ export type StoredRow = readonly [
 ];
 
 class Columns {
-  /** These four never change. */
+  /** `id`, `offset`, `key` and `length` never change once a row is written. */
   readonly id: Column;
   readonly offset: Column;
   readonly key: Column;
   readonly length: Column;
-  /** The queues are in its order. See `Deliveries` for its meaning. */
+  /** The value by which a `RowQueue` sorts its rows. See `Deliveries` for its meaning. */
   readonly mark: Column;
   readonly deliveryCount: Column;
   readonly failureCount: Column;
   /** The row of the next message of its key. */
   readonly next: Column;
-  /** Its place in its queue. While a lease is made, its place in its run. */
+  /**
+   * The row's index in its `RowQueue`. While a lease is being built, it is instead the row's place in the run of
+   * messages with the same key.
+   */
   readonly place: Column;
   readonly state: Column;
   readonly flags: Column;
   readonly reason: Column;
   readonly error: Column;
 
-  /** @param original makes it a copy, which shares the columns that never change, and has no places. */
+  /**
+   * @param original if given, the new columns are a copy of it. The copy shares the columns that never change, and
+   * omits `place`.
+   */
   constructor(capacity: number, original?: Columns) {
     this.id = original?.id ?? new Float64Array(capacity);
     this.offset = original?.offset ?? new Float64Array(capacity);
@@ -160,14 +168,16 @@ export class MessageTable {
   count = 0;
   /** All rows from here on are unused. */
   end = 0;
-  /** A cache of `Deliveries`: no row before it has a message of the topic. */
+  /**
+   * A cache for `Deliveries.lowestOffset`. Each row before this one has ended, or is a dead letter that was sent back.
+   */
   oldest = 0;
   readonly ready = new RowQueue(this);
   readonly retries = new RowQueue(this);
   readonly possiblePoisons = new RowQueue(this);
   /** A hash table of the last row of each key. A row that has ended keeps its slot until the next compaction. */
   #slots: Column;
-  /** Whether a snapshot reads the columns that never change. */
+  /** Whether a snapshot shares the columns that never change. If so, a compaction must not move rows within them. */
   #isShared = false;
   #lastFound = 0;
   readonly #seed: number;
@@ -179,7 +189,11 @@ export class MessageTable {
     this.#slots = slotsFor(this.columns);
   }
 
-  /** @returns a row that is in no queue, and in no line of a key. */
+  /**
+   * Adds a row for a message.
+   *
+   * @returns the new row, which is not yet in a `RowQueue` or in the queue of its key.
+   */
   append(id: number, offset: number, key: number, length: number): number {
     if (this.end === this.columns.id.length) {
       this.#compact();
@@ -202,7 +216,11 @@ export class MessageTable {
     return row;
   }
 
-  /** Puts a row at the end of the line of its key. @returns the row before it. */
+  /**
+   * Appends a row to the queue of its key.
+   *
+   * @returns the row before it in that queue, or NONE.
+   */
   lineUp(row: number): number {
     const { key, next, state } = this.columns;
     if (key[row] === NO_KEY) {
@@ -236,13 +254,13 @@ export class MessageTable {
   /** @returns NONE if that message has ended. */
   find(id: number): number {
     const { id: ids, state } = this.columns;
-    // Most reports name neighbours.
+    // Try the row after the last result first, because most reports name consecutive messages.
     const row = this.#lastFound + 1 < this.end && ids[this.#lastFound + 1] === id ? this.#lastFound + 1 : this.from(id);
     this.#lastFound = row;
     return row < this.end && ids[row] === id && state[row] !== ENDED ? row : NONE;
   }
 
-  /** The first row with this id or a higher one, which may have ended; otherwise `end`. */
+  /** Returns the first row whose id is at least `id`, or `end` if there is none. That row may have ended. */
   from(id: number): number {
     const ids = this.columns.id;
     let low = 0;
@@ -257,20 +275,23 @@ export class MessageTable {
     return low;
   }
 
-  /** Gives back the memory of many rows that have ended. */
+  /** Releases memory if many rows have ended. */
   shrink(): void {
     if (this.columns.id.length > 2 * capacityFor(this.count)) {
       this.#compact();
     }
   }
 
-  /** The rows as they are now. Each `next` counts only the rows that have not ended, as it does after `load`. */
+  /**
+   * Returns the rows as they are now, for a snapshot. Each `next` is renumbered as if the ended rows were removed,
+   * which is the numbering after `load`.
+   */
   frozen(): Iterable<StoredRow> {
     this.#isShared = true;
     return storedRowsOf(new Columns(this.end, this.columns));
   }
 
-  /** Adds the next row of a snapshot. The table must have been made for all of them. */
+  /** Adds the next row of a snapshot. The table must have been created with room for all rows of that snapshot. */
   load([id, offset, key, length, mark, deliveryCount, failureCount, next, state, ...bytes]: StoredRow): void {
     const row = this.append(id, offset, key, length);
     const { columns } = this;
@@ -289,7 +310,7 @@ export class MessageTable {
     const wanted = capacityFor(this.count);
     const fits = 2 * from.id.length >= this.count + wanted && from.id.length <= 2 * wanted;
     const to = fits && !this.#isShared ? from : new Columns(wanted);
-    // The slots are filled anew below. Until then they have the new number of each row.
+    // The slots are rebuilt below. Until then, their array is reused to hold the new number of each row.
     const moved = this.#slots;
     const end = numberRows(from.state, this.end, moved);
     for (const name of Object.keys(to) as (keyof Columns)[]) {
@@ -378,7 +399,10 @@ function* storedRowsOf(columns: Columns): Generator<StoredRow> {
   }
 }
 
-/** The last errors of waiting messages. Most have the same few texts, so a row has only a number. */
+/**
+ * The last error texts of waiting messages. Most messages have the same few texts, so each text is stored once, and a
+ * row holds only its number.
+ */
 export class ErrorTexts {
   memoryLength = 0;
   /** By number. The number 0 stands for no text. */
@@ -399,7 +423,11 @@ export class ErrorTexts {
     return this.#entries[number]?.text;
   }
 
-  /** @returns 0 if the text is new, and there is no room for it. */
+  /**
+   * Adds one use of a text.
+   *
+   * @returns the text's number, or 0 if the text is new and there is no room for it.
+   */
   add(text: string, mayGrow: boolean): number {
     const entries = this.#entries;
     const known = entries.findIndex((entry) => entry?.text === text);

@@ -11,23 +11,29 @@ import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './to
 /** Each shared consumer may use this much of the heap, however full the quota of its owner is. */
 const SURE_MEMORY_LENGTH = 8 * 1024;
 const HELD_MEMORY_BYTES = 80 * 1024 ** 2;
-/** A consumer that uses more than this part of the limit leaves that part to the other consumers of its owner. */
+/**
+ * A consumer that uses more than this fraction of the limit must leave the same fraction free for its owner's other
+ * consumers.
+ */
 const SPARED_FRACTION = 1 / 16;
-/** Messages that have been taken in can still get leases when the quota is exceeded by this factor. */
+/**
+ * Messages that have already been taken in can get leases until the owner's memory reaches the quota times this factor.
+ */
 const LEASE_ALLOWANCE = 1.25;
 /**
- * The messages in a message index. Several leases fit a long one, so the next leader entry comes before the workers
- * need it.
+ * The possible limits for the number of messages in a message index. A long index has enough messages for several
+ * leases, so the next leader entry arrives before the workers need it.
  */
 const LONG_INDEX_ROW_COUNT = 16_384;
 const INDEX_ROW_COUNT = 1024;
 const SURE_INDEX_ROW_COUNT = 64;
 /**
- * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
- * make a long dead letter, so a caller could fill the disk by deleting its letters and failing again.
+ * How long deleted dead letters still count against their owner's quota. A deleted file stays on the disk for about
+ * this long, until no snapshot names it (ADR 237). A few bytes of log can produce a long dead letter, so a caller could
+ * otherwise fill the disk by deleting its letters and failing again.
  */
 const DELETED_LETTERS_MS = 600_000;
-/** Deletions within this time share one entry. */
+/** Deletions within this time share one entry of `deletedLetters`. */
 const DELETION_STEP_MS = 60_000;
 
 /** Dead letters that were deleted, and still count for their owner. */
@@ -43,7 +49,10 @@ export class OwnerUsage {
   readonly topicNames = new CallerQuotas();
   readonly consumerNames = new CallerQuotas();
   readonly topicBytes = new CallerQuotas();
-  /** What the `Publisher` null holds. It takes no room from the callers that have names. */
+  /**
+   * The bytes of the anonymous publisher, which is `null`. They are counted separately, so they take no room from
+   * callers that have names.
+   */
   readonly anonymousBytes = new CallerQuotas();
   readonly deadLetterBytes = new CallerQuotas();
   /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
@@ -51,9 +60,12 @@ export class OwnerUsage {
   readonly workers = new CallerQuotas();
   /** Oldest first. */
   readonly deletedLetters = new Map<string, DeletedLetters>();
-  /** Whether a quota for held messages has got room that a consumer may have lacked, since workers were served. */
+  /**
+   * True if, since the workers were last served, memory was freed in a nearly full quota for held messages. A consumer
+   * that lacked memory may then go on.
+   */
   hasFreedMemory = false;
-  /** The bytes with which each topic is counted, and the same for each shared consumer. */
+  /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
   readonly #counted = new Map<Topic, number>();
   readonly #countedWork = new Map<Consumer, Record<'heldBytes' | 'indexLength' | 'workerCount', number>>();
   readonly #indexMemory = new CallerQuotas();
@@ -79,7 +91,7 @@ export class OwnerUsage {
     this.#countTopic(topic, -1);
   }
 
-  /** Call it after each append. Events count for nobody, because `eventDiskBytes` bounds them. */
+  /** Call it after each append. Events count against no caller's quota, because `eventDiskBytes` limits them. */
   onAppend(topic: Topic, publisher: Publisher): void {
     const growth = this.#growthOf(topic, topic.log.diskBytes);
     if (topic.kind === 'messages') {
@@ -164,14 +176,18 @@ export class OwnerUsage {
     return this.heldMemory.isFull(owner, this.heldLimit);
   }
 
-  /** Leases take memory too. But only a lease can end a message, so a consumer can always have one. */
+  /**
+   * Whether the consumer may give out another lease. Leases take memory too. But only a lease can end a message, so a
+   * consumer that has no lease may always give one out.
+   */
   mayLease({ deliveries, owner }: SharedConsumer): boolean {
     return deliveries.workers.heldCount === 0 || !this.heldMemory.isFull(owner, LEASE_ALLOWANCE * this.heldLimit);
   }
 
   /**
-   * How many messages a message index may have. Message indexes leave half of a quota to the messages that workers
-   * need. At a low disk they are short, or a short reset would put long leader entries into the reserve.
+   * The most messages that the consumer's message index may have. Message indexes leave half of a quota to the messages
+   * that workers need. While the disk is low, the indexes are short. Otherwise a short reset command would cause long
+   * leader entries, which would use up the disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.heldLimit;
@@ -211,7 +227,10 @@ export class OwnerUsage {
     }
   }
 
-  /** A segment does not know its publishers, so a deletion relieves all of them in proportion. */
+  /**
+   * Subtracts deleted bytes from the publishers' quotas. A segment does not record its publishers, so each publisher's
+   * amount shrinks in proportion.
+   */
   #relieve(topic: RootTopic, deletedLength: number): void {
     let leftLength = deletedLength;
     let wholeLength = topic.log.diskBytes + deletedLength;

@@ -3,10 +3,13 @@
 import { inheritedAgeOf, neededOffsetOf, settingsInForce, type Topic } from './topic.ts';
 import type { Cut } from './topic-log.ts';
 
-/** Each deletion by age is an entry of the log, so it waits until this fraction of the age has passed as well. */
+/**
+ * A deletion by age is delayed by this fraction of the age limit. Each deletion costs a log entry, so the delay lets
+ * one entry delete many messages.
+ */
 const AGE_SLACK = 1 / 16;
 
-/** The topic's own limits delete nothing from this offset on. */
+/** The offset from which messages are still needed. The topic's own limits delete nothing from there on. */
 export function keptOffsetOf(topic: Topic): number {
   const { consumers, settings } = topic;
   const keepsLetters = topic.kind === 'deadLetters' && (settings.keepUnread || topic.sentBackOffset > topic.doneOffset);
@@ -21,12 +24,12 @@ export function isBeyondSize({ log, settings }: Topic): boolean {
   return log.length > (settings.maxBytes ?? log.length);
 }
 
-/** Whether the topic is beyond its size, and a consumer lacks its oldest segment. */
+/** Whether the topic exceeds `maxBytes`, and can't delete its oldest segment because a consumer still needs it. */
 export function isTopicFull(topic: Topic): boolean {
   return isBeyondSize(topic) && keptOffsetOf(topic) < topic.log.oldestSegmentEnd;
 }
 
-/** It never deletes the newest segment. */
+/** Deletes the oldest segments while the topic exceeds `maxBytes`. It never deletes the newest segment. */
 export function deleteBySize(topic: Topic): void {
   const { log } = topic;
   while (isBeyondSize(topic) && log.oldestSegmentEnd < log.nextOffset && !isTopicFull(topic)) {
@@ -40,7 +43,7 @@ export interface AgeLimit {
   readonly keptOffset: number;
 }
 
-/** The rules by which the oldest message of the topic may be due. */
+/** The age limits that the topic's oldest message has exceeded. */
 export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   const { log, settings } = topic;
   const inheritedMs = inheritedAgeOf(topic);
@@ -50,7 +53,11 @@ export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   ].filter(({ timeMs }) => !log.isEmpty && log.scalars.firstTimeMs < timeMs);
 }
 
-/** Deletes whole segments. @returns whether a part of the oldest one may be due too, which only its file can tell. */
+/**
+ * Deletes the whole segments that are too old.
+ *
+ * @returns whether a part of the oldest remaining segment may be too old as well. Only reading its file can tell that.
+ */
 export function deleteByAge(topic: Topic, nowMs: number): boolean {
   const { log } = topic;
   for (const { timeMs, keptOffset } of reachedAgeLimitsOf(topic, nowMs)) {
@@ -62,7 +69,8 @@ export function deleteByAge(topic: Topic, nowMs: number): boolean {
 }
 
 /**
- * Whether the cut is still right. The settings may have changed, or a consumer was reset, since the leader found it.
+ * Whether a cut is still allowed. Since the leader has found it, the settings may have changed, or a consumer may have
+ * been reset.
  */
 export function mayCut(topic: Topic, { firstOffset, deletedTimeMs }: Cut, nowMs: number): boolean {
   const isAllowed = ({ timeMs, keptOffset }: AgeLimit): boolean => deletedTimeMs < timeMs && firstOffset <= keptOffset;

@@ -5,7 +5,7 @@ import type { RetryPolicy } from '@aeron/services/internal';
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
-/** The default of the longest wait lets any first wait double four times. */
+/** By default, the longest wait is at least this many times the first wait. So any first wait can double four times. */
 const DEFAULT_GROWTH = 16;
 const JITTER = 1.25;
 
@@ -16,9 +16,10 @@ export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
 }
 
 /**
- * The wait after so many failures. It is up to a quarter longer than its step, and stays within the options.
+ * The wait after `failureCount` failures. It doubles with each failure, gets up to a quarter of random jitter, and
+ * stays within the options.
  *
- * @param chance from 0 to 1.
+ * @param chance a random number from 0 to 1.
  */
 export function backoffMsOf({ backoffMs, maxBackoffMs }: Waits, failureCount: number, chance: number): number {
   const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;

@@ -22,7 +22,7 @@ const header = Buffer.alloc(BATCH_HEADER_LENGTH);
 /** Where a batch begins, or where the last one of a segment ends. */
 export interface Boundary {
   readonly offset: number;
-  /** No message before the boundary is newer. */
+  /** No message before the boundary is newer than this time. */
   readonly timeMs: number;
   readonly position: number;
   readonly fingerprint: number;
@@ -47,7 +47,10 @@ export class Batch {
     this.records = bytes.subarray(BATCH_HEADER_LENGTH);
   }
 
-  /** The position in `records` of a message of this batch, or of the end. */
+  /**
+   * The position in `records` at which the message with this offset begins. For `nextOffset`, it is the end of
+   * `records`.
+   */
   startOf(offset: number): number {
     if (offset === this.firstOffset || offset === this.nextOffset) {
       return offset === this.firstOffset ? 0 : this.records.length;

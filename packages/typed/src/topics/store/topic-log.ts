@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the members agree on about the messages of one topic. It writes their files, and never reads them, because a
+ * The replicated state of one topic's messages. This class writes the topic's files but never reads them, because a
  * damaged disk must not change a replicated result. See ADR 239 and ADR 262.
  */
 
@@ -12,7 +12,10 @@ import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } fro
 
 const FILE_PAGE_LENGTH = 4096;
 const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
-/** Retention frees whole segments, so a topic with a limit has about this many. */
+/**
+ * A topic with a limit on size or age is split into about this many segments, because retention frees only whole
+ * segments.
+ */
 const SEGMENTS_PER_LIMIT = 8;
 const NO_INDEX: Uint8Array = new Uint8Array(0);
 
@@ -25,12 +28,12 @@ export interface KnownPlace extends Place {
 interface Segment {
   readonly firstOffset: number;
   readonly firstTimeMs: number;
-  /** That of the place before the segment. */
+  /** The fingerprint of the place just before the segment's first message. */
   readonly fingerprint: number;
   lastTimeMs: number;
-  /** Of the batches, without the index. */
+  /** The bytes of the segment's batches, without its index. */
   length: number;
-  /** 0 while the segment grows. */
+  /** The bytes of the segment's index. It is 0 while the segment still grows. */
   indexLength: number;
 }
 
@@ -40,13 +43,16 @@ export interface LogScalars {
   firstOffset: number;
   firstFingerprint: number;
   firstTimeMs: number;
-  /** The time of the newest message that retention has deleted, or later; -1 if there is none. */
+  /** The time of the newest message that retention has deleted, or a later time; -1 if none was deleted. */
   deletedTimeMs: number;
   nextOffset: number;
   nextFingerprint: number;
-  /** That of the growing segment. It is replaced, never changed. */
+  /** The index of the segment that still grows. The array is replaced, never changed in place. */
   index: Uint8Array;
-  /** What an operator has given up, in the order of the files. It is replaced, never changed. */
+  /**
+   * The ranges of messages that an operator has given up, in the order of the files. The array is replaced, never
+   * changed in place.
+   */
   losses: readonly Loss[];
 }
 
@@ -78,7 +84,11 @@ export class TopicLog {
     }
   }
 
-  /** @param fingerprint tells this topic from all others, also from an earlier one with the same name. */
+  /**
+   * Returns the scalars of a new, empty topic.
+   *
+   * @param fingerprint distinguishes this topic from all others, including an earlier topic with the same name.
+   */
   static emptyScalars(topicId: number, fingerprint: number): LogScalars {
     return {
       topicId,
@@ -115,7 +125,10 @@ export class TopicLog {
     return this.firstOffset === this.nextOffset;
   }
 
-  /** About what its files take on a disk, which gives even a short file a whole page. */
+  /**
+   * The approximate disk space of the topic's files. It adds a page for each file, because even a short file takes a
+   * whole page.
+   */
   get diskBytes(): number {
     return this.length + FILE_PAGE_LENGTH * this.#segments.length;
   }
@@ -152,7 +165,8 @@ export class TopicLog {
       fingerprint: scalars.nextFingerprint,
     };
     scalars.index = indexWith(scalars.index, start);
-    // Anybody can read fingerprints. If they covered the records, they would confirm guesses of forbidden events.
+    // The fingerprint does not cover the records. Anybody can read fingerprints, and could otherwise use them to
+    // confirm a guess about an event that they may not see.
     const fingerprint = mix(mix(mix(scalars.nextFingerprint, nowMs), logPosition), count) >>> 0;
     const checksum = this.#files.append(this.fileNameOf(segment), batchHeaderOf(start, count, fingerprint), records);
     const length = FILE_BLOCK_HEADER_BYTES + BATCH_HEADER_LENGTH + records.length;
@@ -182,7 +196,7 @@ export class TopicLog {
     }
   }
 
-  /** Makes the oldest messages unreadable. Their bytes go with their segment. */
+  /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
   cut(cut: Cut): void {
     Object.assign(this.scalars, cut);
   }
@@ -214,7 +228,11 @@ export class TopicLog {
     );
   }
 
-  /** From now on nobody reads these messages, even from an intact copy. @param loss one that the log `covers`. */
+  /**
+   * Gives up a range of messages. From now on nobody reads them, even from an intact copy.
+   *
+   * @param loss a loss for which `covers` is true.
+   */
   giveUp(loss: Loss): void {
     this.#files.giveUp(this.fileNameOf({ firstOffset: loss.segmentOffset }), loss.position, loss.end);
     this.scalars.losses = joinedLosses([...this.scalars.losses, loss]);
@@ -251,7 +269,8 @@ export class TopicLog {
     if (last !== undefined) {
       const maxLength = Math.min(MAX_SEGMENT_LENGTH, (maxBytes ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT);
       const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
-      // While a consumer keeps old messages, short segments would free nothing, and pile up.
+      // While a consumer holds back old messages, segments are not ended by age. Short segments could not be freed
+      // then, and would pile up.
       const isHeldBack = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
       if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isHeldBack)) {
         return last;

@@ -26,15 +26,15 @@ const CACHE_LENGTH = 16 * 1024 ** 2;
 /** What a cached batch takes in the heap besides its bytes, and what each of its records adds. */
 const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
-/** An error names damage that goes on for up to this many spans as one range. */
+/** An error reports damage in consecutive spans as one range, for up to this many spans. */
 const MAX_NAMED_GAP_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
 export type ReadFiles = Pick<ServiceFiles, 'scan' | 'damageAt' | 'askAgain'>;
 
-/** Batches that this member can't read. Their neighbours tell which offsets they have. */
+/** A range of batches that this member can't read. Its offsets are known from the batches around it. */
 interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBefore' | 'fingerprint'> {
-  /** None of its messages is newer. */
+  /** No message in the gap is newer than this time. */
   readonly timeMs: number;
   readonly segmentNumber: number;
   readonly position: number;
@@ -43,7 +43,7 @@ interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBef
 
 type Stretch = Batch | Gap;
 
-/** The stretches between two boundaries, without holes. */
+/** All batches and gaps between two boundaries, in their order. */
 interface Span {
   readonly stretches: readonly Stretch[];
   readonly end: Boundary;
@@ -83,11 +83,15 @@ export class SpanCache {
 }
 
 /**
- * The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time.
+ * Caches the time of each consumer's oldest message. The metrics ask for it several times a second, and a consumer that
+ * stands still must not cost a read from the disk each time.
  */
 const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
 
-/** Use it for one call. It remembers its last span, and would not notice that a repair has changed that. */
+/**
+ * Reads the messages of one topic. Use a reader for only one call: it remembers its last span, and would not notice if
+ * a repair changed that span.
+ */
 export class TopicReader {
   readonly topic: Topic;
   /** The bytes that it has read from the disk. */
@@ -104,7 +108,12 @@ export class TopicReader {
     this.#cache = cache;
   }
 
-  /** @param offset of a retained message that was not given up. @returns undefined if its batch is damaged. */
+  /**
+   * Returns the batch that holds a message.
+   *
+   * @param offset the offset of a retained message that was not given up.
+   * @returns undefined if the batch is damaged.
+   */
   batchAt(offset: number): Batch | undefined {
     const stretch = this.#stretchAt(offset);
     return stretch instanceof Batch ? stretch : undefined;
@@ -131,7 +140,11 @@ export class TopicReader {
     return reject('MESSAGES_DAMAGED', damageText(data, problem), data);
   }
 
-  /** @param offset from `firstOffset` to `nextOffset`. */
+  /**
+   * Returns an offset together with its fingerprint.
+   *
+   * @param offset between the topic's `firstOffset` and `nextOffset`, inclusive.
+   */
   placeAt(offset: number): KnownPlace {
     const { firstOffset, firstFingerprint, nextOffset, nextFingerprint } = this.#log.scalars;
     if (offset === nextOffset || offset === firstOffset) {
@@ -142,7 +155,7 @@ export class TopicReader {
   }
 
   /**
-   * The place at which a loop begins. It never passes over a message without an error.
+   * Finds the place at which a reading loop begins. It throws an error rather than skip a message silently.
    *
    * @throws Rejection MESSAGES_GONE, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
    */
@@ -154,7 +167,8 @@ export class TopicReader {
       }
       const offset = topic.log.skipLost(this.#offsetAt(from.timeMs));
       if (offset < topic.log.nextOffset) {
-        this.requireBatchAt(offset); // a gap hides which of its messages is the first at that time
+        // throws in a gap, because it is unknown which of the gap's messages is the first at that time
+        this.requireBatchAt(offset);
       }
       return this.placeAt(offset);
     }
@@ -168,10 +182,10 @@ export class TopicReader {
   }
 
   /**
-   * Where the topic can begin without the messages from before a time.
+   * Finds the new start of the topic if the messages from before `timeMs` are deleted.
    *
-   * @param keptOffset no message from this offset on may go.
-   * @returns undefined if no message of the oldest segment can go, or if all can.
+   * @param keptOffset no message from this offset on may be deleted.
+   * @returns undefined if no message of the oldest segment can be deleted, or if all of them can.
    */
   cutBefore(timeMs: number, keptOffset: number): Cut | undefined {
     const { firstOffset, oldestSegmentEnd } = this.#log;
@@ -185,7 +199,7 @@ export class TopicReader {
       const firstFingerprint = this.placeAt(offset).fingerprint;
       return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
     }
-    // The times within a gap are unknown, so it goes as a whole.
+    // The times within a gap are unknown, so the cut is placed at the gap's start. A gap is only deleted as a whole.
     const deletedTimeMs = this.#stretchAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
     return {
       firstOffset: first.firstOffset,
@@ -213,7 +227,10 @@ export class TopicReader {
     return Math.max(0, nowMs - timeMs);
   }
 
-  /** The known damage of the topic counts as being repaired, until the other members have answered again. */
+  /**
+   * Asks the other members again for the topic's damaged blocks. The known damage counts as being repaired until they
+   * have answered.
+   */
   askAgain(): void {
     for (const segment of this.#log.segments) {
       this.#files.askAgain(this.#log.fileNameOf(segment));
@@ -242,7 +259,10 @@ export class TopicReader {
     return { damage: newGaps.map((gap) => this.#damageOf(gap)), nextOffset: end.offset };
   }
 
-  /** The fingerprints among messages that were given up are unknown for good, so such a place is taken on trust. */
+  /**
+   * Whether a place, such as a checkpoint, belongs to this incarnation of the topic. A place among messages that were
+   * given up is accepted unchecked, because their fingerprints are lost for good.
+   */
   #isInIncarnation({ offset, fingerprint }: KnownPlace): boolean {
     if (offset > this.#log.nextOffset) {
       return false;
@@ -252,7 +272,7 @@ export class TopicReader {
     return isAmongLost || this.placeAt(offset).fingerprint === fingerprint;
   }
 
-  /** Of a gap, only the two ends have a known fingerprint. */
+  /** Throws if the offset is inside a gap, because only the two ends of a gap have a known fingerprint. */
   #requireFingerprintAt(offset: number): void {
     const log = this.#log;
     const isStored = offset > log.firstOffset && offset < log.nextOffset && log.lossAt(offset) === undefined;
@@ -265,7 +285,10 @@ export class TopicReader {
     return this.#withoutLosses(whole).find(({ nextOffset }) => offset < nextOffset) ?? whole;
   }
 
-  /** The parts of a gap that are not given up yet. Their fingerprints at a loss are never used. */
+  /**
+   * Returns the parts of a gap that have not been given up. Where a part borders on a loss, its fingerprint is not
+   * updated, because it is never used.
+   */
   #withoutLosses(gap: Gap): Gap[] {
     const { firstOffset } = itemAt(this.#log.segments, gap.segmentNumber);
     const parts: Gap[] = [];
@@ -302,7 +325,10 @@ export class TopicReader {
     };
   }
 
-  /** The offset of the first retained message that may be as new as the time, or `nextOffset`. */
+  /**
+   * The offset of the first retained message that may have been stored at `timeMs` or later; `nextOffset` if there is
+   * none.
+   */
   #offsetAt(timeMs: number): number {
     const log = this.#log;
     const segmentOffset = log.endOfSegmentsBefore(timeMs);
@@ -331,7 +357,7 @@ export class TopicReader {
     return findStretch(this.#last, offset) ?? fail(`a topic was read beyond its end: offset=${offset}`);
   }
 
-  /** The last span of the segment whose start `isReached`, or else the first one. */
+  /** Reads the last span of the segment for whose start `isReached` is true, or the first span if there is none. */
   #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,
@@ -358,7 +384,11 @@ export class TopicReader {
     return span;
   }
 
-  /** @param onBatch gets the start of each intact batch. */
+  /**
+   * Reads the batches between two boundaries from the disk. Unreadable ranges become gaps.
+   *
+   * @param onBatch is called with the start of each intact batch.
+   */
   #scan(segmentNumber: number, start: Boundary, end: Boundary, onBatch?: (start: Boundary) => void): Stretch[] {
     const stretches: Stretch[] = [];
     let known = start;
@@ -372,7 +402,8 @@ export class TopicReader {
       const before = { offset: firstOffset, timeMs, position: block.position, fingerprint: fingerprintBefore };
       const after = { offset: nextOffset, timeMs, position: block.end, fingerprint };
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
-        // The checksum is right, so the block is from a file of the same name. Its neighbours can't be trusted either.
+        // The block has a valid checksum but does not fit here, so it comes from another file with the same name. Its
+        // neighbours can't be trusted either.
         this.#reportForeign(segmentNumber, block.position);
         return [gapBetween(segmentNumber, start, end)];
       }
@@ -386,7 +417,10 @@ export class TopicReader {
     return known.position < end.position ? [...stretches, gapBetween(segmentNumber, known, end)] : stretches;
   }
 
-  /** Begins the repair. A scan notices blocks of another incarnation only where they meet its own, or at the end. */
+  /**
+   * Starts the repair of a block from another incarnation, by scanning the whole file. A scan notices foreign blocks
+   * only where they border on the file's own blocks, or at the end of the file.
+   */
   #reportForeign(segmentNumber: number, position: number): void {
     const { length, indexLength } = itemAt(this.#log.segments, segmentNumber);
     const name = this.#fileNameOf(segmentNumber);
@@ -412,7 +446,11 @@ export class TopicReader {
     return index;
   }
 
-  /** @returns undefined if it is damaged. */
+  /**
+   * Reads the index of a complete segment from its file.
+   *
+   * @returns undefined if the index is damaged.
+   */
   #storedIndexOf(segmentNumber: number): Buffer | undefined {
     const { length, indexLength, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const bytes = this.#files.scan(this.#fileNameOf(segmentNumber), length, length + indexLength)[0]?.bytes;
@@ -421,7 +459,10 @@ export class TopicReader {
     return index !== undefined && spanStartOf(index, 0).fingerprint === fingerprint ? index : undefined;
   }
 
-  /** A damaged index costs no message, because the batches have all that it says. */
+  /**
+   * Rebuilds a damaged index by scanning the segment. No message is lost, because the batches contain everything that
+   * the index says.
+   */
   #rebuiltIndexOf(segmentNumber: number): Buffer {
     const { firstOffset: offset, firstTimeMs: timeMs, fingerprint } = itemAt(this.#log.segments, segmentNumber);
     const start = { offset, timeMs, position: 0, fingerprint };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sections that topics have in a snapshot. Each field is named here, so that a rename elsewhere changes no file.
+ * The sections that topics have in a snapshot. The stored name of each field is listed here, so that renaming a field
+ * in the code does not change the file format.
  */
 
 import { AeronError, type StoredNames, storedForm } from '@aeron/core/internal';
@@ -166,7 +167,10 @@ const GRANT = storedForm<Omit<Grant, 'caller'>>({ topics: 'topics', rights: 'rig
 const LEADER_ENTRY_SUBJECT = storedForm<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
 const DELETED = storedForm<Omit<DeletedLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
-/** A topic comes before its dead letters, because it is older. */
+/**
+ * Returns the snapshot sections of all topics. Topics are in the order of their creation, so each topic is loaded
+ * before its dead letters.
+ */
 export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
@@ -213,7 +217,7 @@ function topicRowOf(topic: Topic) {
 }
 
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
-  // The copy detaches the index from the chunk of the snapshot.
+  // The index is copied, so that it no longer points into the chunk of the snapshot.
   const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
   const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   topics.add(

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
+/**
+ * The replicated state of one topic and its named consumers, and the functions that derive information from it. See ADR
+ * 239.
+ */
 import type {
   ConsumerPlace,
   InstanceOrigin,
@@ -26,52 +29,67 @@ export const DEFAULT_SETTINGS: TopicSettings = {
 
 interface ConsumerBase {
   readonly name: string;
-  /** The dead letters of a consumer always have the same owner. */
+  /** The caller that owns the consumer. The consumer's dead letters always have the same owner. */
   owner: string;
   /** Whether a caller other than its owner has ever run it. */
   hasOtherUsers: boolean;
   /** The latest instances that an operator has evicted. It is replaced, never changed. */
   evicted: readonly number[];
-  /** The next message that nobody has got. */
+  /** The offset of the next message that no instance has received. */
   offset: number;
 }
 
-/** One instance is active. */
+/** A consumer of which only one instance is active at a time. */
 export interface SingleConsumer extends ConsumerBase {
   readonly kind: 'single';
   /** Where it began, or was last reset to. */
   initialOffset: number;
   /** It grows whenever another instance gets the name. Only the instance with this epoch can move the offset. */
   epoch: number;
-  /** An earlier epoch was given out before the last reset, or by another consumer of this name. */
+  /**
+   * The lowest epoch that is still valid. A lower epoch was given out before the last reset, or by an earlier consumer
+   * with this name.
+   */
   firstEpoch: number;
-  /** An instance that had lost the name has done the messages before it. The next one begins there at the earliest. */
+  /**
+   * An instance that had already lost the consumer's name has handled the messages before this offset. The next
+   * instance begins here at the earliest.
+   */
   lateOffset: number;
   instance: number;
-  /** That of the last instance that has had the name; null once it has given the name back. */
+  /**
+   * The host and process of the last instance that has held the consumer's name; null once that instance has released
+   * the name.
+   */
   origin: InstanceOrigin | null;
-  /** That of the active instance; null while the name is free. */
+  /** The session of the active instance; null while the consumer's name is free. */
   sessionId: number | null;
-  /** The active instance is fenced, but has the name until it has stopped. */
+  /** True after a reset. The active instance is then fenced, but holds the consumer's name until it has stopped. */
   isReset: boolean;
 }
 
-/** The instances share the messages. */
+/** A consumer whose instances, the workers, share the messages among themselves. */
 export interface SharedConsumer extends ConsumerBase {
   readonly kind: 'shared';
   readonly dead: DeadLetters;
   policy: RetryPolicy;
   readonly deliveries: Deliveries;
-  /** They describe the messages from `offset` on, and the dead letters from `deadOffset` on. */
+  /**
+   * `messageIndex` describes the messages from `offset` on, and `deadLetterIndex` describes the dead letters from
+   * `deadOffset` on.
+   */
   readonly messageIndex: MessageIndex;
   readonly deadLetterIndex: MessageIndex;
-  /** The start of the record of the oldest dying message, if that is too long for one leader entry. */
+  /** The parts that have arrived so far of the oldest dying message, if its record is too long for one leader entry. */
   letter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
-  /** No lease ends earlier, and no wait for which a worker has room. */
+  /**
+   * When the timer must look at this consumer next. No lease ends before that time, and neither does a message's wait
+   * while a worker has room.
+   */
   dueMs: number | null;
   /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
   deadOffset: number;
-  /** Whether it has lacked the memory for its next message when it was last served. */
+  /** Whether the consumer lacked the memory for its next message when it was last served. */
   isAtLimit: boolean;
 }
 
@@ -81,7 +99,7 @@ interface TopicBase {
   readonly name: string;
   owner: string;
   settings: TopicSettings;
-  /** It is replaced, never changed. */
+  /** For each setting, whether an operator or a program has set it. The object is replaced, never changed in place. */
   setBy: SettingOrigins;
   /** When retention by age looks at the topic next. */
   dueMs: number | null;
@@ -93,7 +111,10 @@ interface TopicBase {
   readonly consumerQuotas: CallerQuotas;
 }
 
-/** Null stands for the callers of a cluster without keys or principals, and for callers that were removed. */
+/**
+ * The caller whose quota a message counts against. Null stands for the callers of a cluster without security keys or
+ * principals, and for callers that were removed.
+ */
 export type Publisher = string | null;
 
 /** A topic to which clients publish, or the events of the service. */
@@ -104,7 +125,7 @@ export interface RootTopic extends TopicBase {
   hasOtherPublishers: boolean;
   /** The bytes of its files that count for each publisher. For a topic of messages, they add up to `diskBytes`. */
   readonly published: Map<Publisher, number>;
-  /** By the name of their consumer, which they can outlive. */
+  /** The topic's dead letters, by the name of their consumer. They can outlive that consumer. */
   readonly deadLetters: Map<string, DeadLetters>;
 }
 
@@ -113,9 +134,9 @@ export interface DeadLetters extends TopicBase {
   readonly kind: 'deadLetters';
   readonly root: RootTopic;
   readonly consumerName: string;
-  /** The end of the messages that were sent back. */
+  /** The offset after the last dead letter that was sent back. */
   sentBackOffset: number;
-  /** The messages before it were sent back, and are done. */
+  /** The dead letters before this offset were sent back, and are done. */
   doneOffset: number;
 }
 
@@ -129,7 +150,11 @@ export function deadLettersOf(topic: Topic, consumer: string): DeadLetters | und
   return topic.kind === 'deadLetters' ? undefined : topic.deadLetters.get(consumer);
 }
 
-/** The name of a dropped consumer keeps its owner while it has dead letters. @returns undefined for a free name. */
+/**
+ * Returns the owner of a consumer's name. The name of a dropped consumer keeps its owner while it has dead letters.
+ *
+ * @returns undefined for a free name.
+ */
 export function consumerOwnerOf(topic: Topic, consumer: string): string | undefined {
   return (topic.consumers.get(consumer) ?? deadLettersOf(topic, consumer))?.owner;
 }
@@ -181,7 +206,10 @@ export function neededOffsetOf(consumer: Consumer): number {
     : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
 
-/** Dead letters are copies of messages, so they get no older than their topic allows, unless that has `keepUnread`. */
+/**
+ * The age limit that dead letters inherit from their topic, or null. They are copies of messages, so they are kept no
+ * longer than the topic's `maxAgeMs`, unless the topic has `keepUnread`.
+ */
 export function inheritedAgeOf(topic: Topic): number | null {
   return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
 }
@@ -226,7 +254,9 @@ export function topicInfo(topic: Topic): TopicInfo {
   return topic.kind === 'deadLetters' ? { ...info, sentBackOffset: topic.sentBackOffset } : info;
 }
 
-/** The lag in time needs a read from the disk, so it is left to `TopicReader`. */
+/**
+ * Describes a consumer, except for its lag in time. That lag needs a read from the disk, so `TopicReader` computes it.
+ */
 export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerPlace {
   const { log } = topic;
   const { name, owner, kind } = consumer;

@@ -25,17 +25,18 @@ import {
 import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
 import { type ReadFiles, SpanCache, TopicReader } from './topic-reader.ts';
 
-/** The `maxBytes` of the dead letters of a topic that has none. */
+/** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
 /**
- * Only whole segments are freed, and the quota for dead letters is small. So they get the segments of a small topic.
+ * The segments of dead letters are sized as for a topic with this `maxBytes`. They must be short, because only whole
+ * segments are freed, and the quota for dead letters is small.
  */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export type TopicFiles = WrittenFiles & ReadFiles;
 
 export interface TopicScalars {
-  /** A rule that has changed since the first release asks this. */
+  /** The cluster's feature level. Any replicated behaviour that has changed since the first release must check it. */
   readonly featureLevel: number;
   isFeatureLevelHeld: boolean;
   readonly memberSecret: string;
@@ -43,7 +44,7 @@ export interface TopicScalars {
   readonly reserveBytes: number;
   resultHash: number;
   lastTopicId: number;
-  /** The last epoch of a single consumer, or lease of a shared one. */
+  /** The last number that was given out as the epoch of a single consumer, or as the lease of a shared consumer. */
   lastToken: number;
   /** When the timer of the topics expires; null if it is not set. */
   topicTimerMs: number | null;
@@ -75,7 +76,7 @@ export class Topics {
     this.ownerUsage = new OwnerUsage(scalars);
   }
 
-  /** For the hash tables of keys. No client can learn it. */
+  /** The seed for the hash tables of message keys. No client can learn it. */
   get keySeed(): number {
     return mixText(0, this.scalars.memberSecret);
   }
@@ -124,7 +125,7 @@ export class Topics {
     return new TopicLog(this.#files, scalars, segments);
   }
 
-  /** Nothing that is replicated may depend on what it reads. */
+  /** Returns a reader for the topic's files. No replicated state may depend on what it reads. */
   readerOf(topic: Topic): TopicReader {
     return new TopicReader(this.#files, this.#cache, topic);
   }
@@ -132,7 +133,8 @@ export class Topics {
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
     topic.settings = settings;
     this.expire(topic, nowMs);
-    // Dead letters have the access and the age of their topic. The timer deletes them, because there can be many.
+    // Dead letters inherit the ACLs and the age limit of their topic. Old ones are left to the timer instead of deleted
+    // here, because there can be many.
     for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
       this.#afterChange(dead, nowMs);
     }
@@ -158,7 +160,8 @@ export class Topics {
   append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
-      // A consumer that keeps up needs no leader entry.
+      // If a consumer's message index is up to date, the new messages are added directly. So a consumer that keeps up
+      // needs no leader entry.
       if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
         const room = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
         rows ??= indexRowsOf(records, count, moment.nowMs);
@@ -218,7 +221,10 @@ export class Topics {
     this.onProgress(topic, nowMs);
   }
 
-  /** Makes the heir the owner of the topic, and of each of its consumers, that the caller has owned. */
+  /**
+   * Makes the heir the owner of the topic, if the caller owns it, and of each of the topic's consumers that the caller
+   * owns.
+   */
   passOn(topic: Topic, caller: string, heir: string): void {
     for (const consumer of topic.consumers.values()) {
       if (consumer.owner === caller) {
@@ -237,7 +243,7 @@ export class Topics {
     }
   }
 
-  /** The readers of any topic may have lost their access. */
+  /** Makes the waiting readers of all topics check their rights again, because any of them may have lost its access. */
   onRightsChange(): void {
     this.rightsChangeCount++;
     this.all.forEach((topic) => void this.changed.add(topic));
@@ -247,7 +253,10 @@ export class Topics {
     this.wakeAtMs = Math.min(this.wakeAtMs, dueMs ?? this.wakeAtMs);
   }
 
-  /** An epoch or a lease. It begins at the time, so that it also grows across a restore. */
+  /**
+   * Returns a new number for an epoch or a lease. The number is at least 1000 times the current time, so it keeps
+   * growing across a restore.
+   */
   nextToken(nowMs: number): number {
     this.scalars.lastToken = Math.max(this.scalars.lastToken + 1, 1000 * nowMs);
     return this.scalars.lastToken;
@@ -283,7 +292,11 @@ export class Topics {
     this.ownerUsage.removeConsumer(topic, consumer);
   }
 
-  /** @param firstOffset that of the topic before the change. */
+  /**
+   * Updates retention, quotas, waiting readers and the timer after a change of the topic.
+   *
+   * @param firstOffset the topic's first offset before the change.
+   */
   #afterChange(topic: Topic, nowMs: number, firstOffset = topic.log.scalars.firstOffset): void {
     deleteBySize(topic);
     if (topic.log.scalars.firstOffset !== firstOffset) {

@@ -5,7 +5,7 @@
  */
 import type { Credit, InstanceOrigin } from '@aeron/services/internal';
 
-/** What the heap needs for a worker, a lease, a message in a lease, and its extension. */
+/** The heap bytes for one worker, one lease, one message in a lease, and one extension of a message's lease. */
 const INSTANCE_LENGTH = 768;
 const LEASE_LENGTH = 192;
 const HELD_LENGTH = 16;
@@ -18,19 +18,28 @@ export interface Instance extends InstanceOrigin {
   /** Null when the session has ended. The worker may still run, so it keeps its leases. */
   sessionId: number | null;
   credit: Credit;
-  /** The time of its last take, which has renewed all its leases. Null if it has to send one before it gets more. */
+  /**
+   * The time of the worker's last take, which has renewed all its leases. Null if the worker must send a take before it
+   * gets more messages.
+   */
   takenMs: number | null;
-  /** It holds its messages at least until then. */
+  /** The worker keeps its messages at least until this time. */
   untilMs: number;
   isStopping: boolean;
-  /** Whether new messages come first in its next lease. They take turns with retries. */
+  /**
+   * Whether new messages come first in the worker's next lease. New messages and retries take turns in coming first.
+   */
   prefersNew: boolean;
-  /** The lease that it has not confirmed. It gets no other before that. */
+  /**
+   * The lease whose receipt the worker has not confirmed yet. The worker gets no other lease until it confirms this
+   * one.
+   */
   unreceived: Lease | undefined;
   readonly leases: Set<Lease>;
   heldCount: number;
   /**
-   * Of those, the ones that have failed before or are possible poison messages. The second count has only the latter.
+   * `retryCount` counts the held messages that have failed before or are possible poison messages.
+   * `possiblePoisonCount` counts only the latter.
    */
   retryCount: number;
   possiblePoisonCount: number;
@@ -42,10 +51,10 @@ export interface Lease {
   /** Its start, by the clock of the worker. */
   readonly startMs: number;
   readonly untilMs: number;
-  /** It may also have ids that it no longer holds. */
+  /** The ids of the lease's messages. The list may also have ids that the lease no longer holds. */
   ids: number[];
   heldCount: number;
-  /** The later ends of some of its messages. */
+  /** For each message whose lease was extended, the new end time, by message id. */
   extensions: Map<number, number> | undefined;
 }
 
@@ -74,7 +83,7 @@ export class Workers {
     }
   }
 
-  /** An estimate that is the same on all members. */
+  /** An estimate of the memory in bytes. It is the same on all members. */
   get memoryLength(): number {
     const { instances, leases, heldCount, extensionCount } = this;
     const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * heldCount + EXTENSION_LENGTH * extensionCount;
@@ -86,7 +95,11 @@ export class Workers {
     return [...this.instances.values()].filter(({ sessionId, isStopping }) => sessionId !== null && !isStopping).length;
   }
 
-  /** @param idsOf the ids that a lease still holds. */
+  /**
+   * Returns the workers and their leases for a snapshot.
+   *
+   * @param idsOf returns the ids that a lease still holds.
+   */
   stored(idsOf: (lease: Lease) => number[]) {
     const places = new Map(Array.from(this.open, (instance, at) => [instance, at]));
     return Array.from(this.instances.values(), (instance) => {
@@ -117,7 +130,7 @@ export class Workers {
     });
   }
 
-  /** @returns undefined also if the id is that of another caller's worker. */
+  /** @returns undefined if there is no such worker, or if it belongs to another caller. */
   find(id: number, caller: string): Instance | undefined {
     const instance = this.instances.get(id);
     return instance?.caller === caller ? instance : undefined;
@@ -196,7 +209,10 @@ export class Workers {
     lease.extensions.set(id, Math.max(untilMs, lease.extensions.get(id) ?? 0));
   }
 
-  /** Call it after each change of an instance. It forgets one that has gone and holds nothing. */
+  /**
+   * Updates whether an instance can get a lease, and forgets an instance that has gone and holds nothing. Call it after
+   * each change of an instance.
+   */
   review(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, heldCount } = instance;
     if (!isStopping && takenMs !== null && unreceived === undefined && roomOf(instance) > 0) {
