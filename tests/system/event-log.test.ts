@@ -121,7 +121,7 @@ describe('the log of a driver', () => {
         await stopDriver(driver);
         const text = readFileSync(path, 'utf8');
         expect(Object.keys(countsOf(linesOf(path))).filter((name) => NEVER.includes(name))).toEqual([]);
-        expect(driver.stderr).toContain('event log: unknown event code: NOPE');
+        expect(driver.stderr).toContain('event logging: unknown event code: NOPE');
         expect(text).toMatch(/^\[\d+\.\d{9}\] log started \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}[+-]\d{4}\n/);
         expect(text).toMatch(/CMD_IN_TERMINATE_DRIVER buffer=clientId=\d+ tokenBufferLength=16\n/);
         expect(text).toMatch(
@@ -307,7 +307,7 @@ describe('a program with an embedded driver', () => {
       const { code, stderr } = await bad.ended;
       expect(code).toBe(0); // the driver runs without its log
       expect(stderr).toMatch(
-        /^event log: event reader failed: module can't be loaded: aeron\.event\.log\.reader\.classname=.*no-reader\.mjs/,
+        /^event logging: event reader failed: module can't be loaded: aeron\.event\.log\.reader\.classname=.*no-reader\.mjs/,
       );
     });
   });
@@ -318,7 +318,7 @@ describe('a program with an embedded driver', () => {
       const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });
       const { code, stderr } = await child.ended;
       expect(code).toBe(2);
-      expect(stderr).toContain('event log: invalid setting: aeron.event.buffer.length=1000: less than 64k');
+      expect(stderr).toContain('event logging: invalid setting: aeron.event.buffer.length=1000: less than 64k');
     });
   });
 });

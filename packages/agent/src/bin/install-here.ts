@@ -55,7 +55,7 @@ function installOnce(sources: AgentSources): EventLog {
   if (shared[INSTALLED] === undefined) {
     const log = install(sources, {
       platform: nodePlatform(),
-      warn: (text) => console.error(`event log: ${text}`),
+      warn: (text) => console.error(`event logging: ${text}`),
       readerModule: readerModule(),
       load: loadModule,
     });

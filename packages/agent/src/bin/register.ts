@@ -11,7 +11,7 @@ if (isMainThread) {
   try {
     installForProgram();
   } catch (error) {
-    console.error(`event log: ${isAeronError(error) ? error.message : String((error as Error)?.stack ?? error)}`);
+    console.error(`event logging: ${isAeronError(error) ? error.message : String((error as Error)?.stack ?? error)}`);
     process.exit(isAeronError(error, 'CONFIGURATION') ? EXIT_USAGE : EXIT_FAILURE);
   }
 }

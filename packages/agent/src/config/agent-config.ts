@@ -149,7 +149,7 @@ const ownSettings = settingsTable(
       property: 'aeron.event.log.style',
       default: '1.53',
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
-      doc: 'Format of the lines: of Java Aeron from 1.53 on, of Java Aeron up to 1.52 (and of the C driver), or JSON, one document per line.',
+      doc: 'Format of the lines: that of Java Aeron from 1.53 on, that of its earlier versions and the C driver, or JSON with one document per line.',
     }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
