@@ -9,8 +9,8 @@ ${GENERATED} Examples of each kind of channel: [IPC](../guides/ipc.md), [UDP](..
 
 A channel is a URI: \`aeron:ipc\` or \`aeron:udp\`, a question mark, and parameters with \`|\` between them:
 \`aeron:udp?endpoint=224.20.30.39:24326|interface=localhost|term-length=64k\`. A spy has \`aeron-spy:\` in front. \`channelUri({ … })\` and
-\`ChannelUriStringBuilder\` write one from the names of the second column, and check it. A parameter that is not in this table is ignored, as by Java
-Aeron; when a channel is refused the message names those too.
+\`ChannelUriStringBuilder\` write one from the names of the second column, and check it. A parameter that is not in this table is ignored, as in Java Aeron;
+when a channel is refused the message names those too.
 
 **For**: P publications, S subscriptions, D destinations, C clients. [Durations and sizes](CONFIG.md#durations-and-sizes) are written as everywhere else. What holds
 where a channel says nothing is a setting of the driver: [CONFIG](CONFIG.md) names the parameter beside it.`;

@@ -33,12 +33,12 @@ Wrong types, and states that can't be, are no \`AeronError\`: they are mistakes 
 
 const DRIVER_ERRORS = `## Reasons of the driver
 
-A \`RegistrationError\` has the driver's reason: its name in \`errorCode\`, its number in \`errorCodeValue\`. Numbers are Java Aeron's. They are
+A \`RegistrationError\` has the driver's reason: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's. They are
 also in error frames, by which a receiver tells a publisher that it was rejected.`;
 
 const ARCHIVE_ERRORS = `## Reasons of an archive
 
-An \`ArchiveError\` has the reason of the archive: its name in \`errorCode\`, its number in \`errorCodeValue\`. Numbers are Java Aeron's.`;
+An \`ArchiveError\` has the reason of the archive: its name in \`errorCode\`, its number in \`errorCodeValue\`. The numbers are Aeron's.`;
 
 const OFFERS = `## Results of an offer
 
