@@ -119,7 +119,7 @@ const outputSettings = settingsTable(
     eventLogReader: text({
       property: 'aeron.event.log.reader.classname',
       default: 'default',
-      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Java Aeron's class names work, too. Or a module that exports `createEventSink`.",
+      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. Java Aeron's class names work, too. Or a module that exports `createEventWriter`.",
     }),
     eventLogRenderData: boolean({
       property: 'aeron.event.log.render.data',

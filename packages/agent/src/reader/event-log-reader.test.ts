@@ -8,8 +8,8 @@ import {
   maskOf,
   NO_EVENTS,
 } from '@aeron/codecs/internal';
-import type { EventSink } from '../sinks/event-sink.ts';
-import { CountingSink } from '../sinks/memory-sinks.ts';
+import type { EventWriter } from '../writers/event-writer.ts';
+import { CountingWriter } from '../writers/memory-writers.ts';
 import { EventLogReader } from './event-log-reader.ts';
 
 const ALL = maskOf(Object.values(driverEvents.rows).map(({ id }) => id));
@@ -20,18 +20,18 @@ function newLog(flags = 0) {
   memory.setEnabled(0, ALL);
   let nowNs = 0;
   const clock = { nanoTime: () => nowNs };
-  const counts = new CountingSink();
+  const counts = new CountingWriter();
   const calls: string[] = [];
   const errors: string[] = [];
-  const sink: EventSink = {
+  const writer: EventWriter = {
     onEvent: ({ name }) => calls.push(name),
     onDropped: (count, total) => calls.push(`dropped ${count} of ${total}`),
     flush: () => calls.push('flush'),
     close: () => calls.push('close'),
   };
-  const broken: EventSink = {
+  const broken: EventWriter = {
     onEvent: () => {
-      throw new Error('broken sink');
+      throw new Error('broken writer');
     },
   };
   const onError = (error: Error): void => {
@@ -40,7 +40,7 @@ function newLog(flags = 0) {
   const reader = new EventLogReader({
     memory,
     catalogue: new EventCatalogue(),
-    sinks: [sink, counts, broken],
+    writers: [writer, counts, broken],
     clock,
     onError,
   });
@@ -52,14 +52,14 @@ function newLog(flags = 0) {
 }
 
 describe('the event reader', () => {
-  it('passes events to all sinks, even if one of them throws, and flushes after each batch', () => {
+  it('passes events to all writers, even if one of them throws, and flushes after each batch', () => {
     const { reader, events, calls, errors, counts } = newLog();
     events.log('TEXT_DATA', { value: 'a' });
     events.log('START', { version: '1' });
     expect(reader.doWork()).toBe(2);
     expect(reader.doWork()).toBe(0);
     expect(calls).toEqual(['TEXT_DATA', 'START', 'flush']);
-    expect(errors).toEqual(['broken sink', 'broken sink']);
+    expect(errors).toEqual(['broken writer', 'broken writer']);
     expect(counts.countOf('DRIVER', 'START')).toBe(1);
     events.log('TEXT_DATA', { value: 'b' });
     reader.onClose();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads records from the ring buffer and passes the events to sinks. The reader is the only consumer of the ring
+ * Reads records from the ring buffer and passes the events to writers. The reader is the only consumer of the ring
  * buffer, and its owner calls `doWork`. Malformed records are counted, reported and skipped. If a producer dies while
  * writing a record, that record is treated in the same way after a timeout.
  *
@@ -9,9 +9,9 @@
 import type { EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Agent, type Clock, type ErrorHandler, type MessageHandler, toError } from '@aeron/core/internal';
 import { decodeRecord } from '../decode/decode-record.ts';
-import type { EventSink } from '../sinks/event-sink.ts';
+import type { EventWriter } from '../writers/event-writer.ts';
 
-/** Maximum events per pass. Sinks flush after each pass. */
+/** Maximum events per pass. Writers flush after each pass. */
 const PASS_LIMIT = 256;
 /** If a record is incomplete for this long, its producer has died. */
 const UNBLOCK_TIMEOUT_NS = 2_000_000_000;
@@ -19,7 +19,7 @@ const UNBLOCK_TIMEOUT_NS = 2_000_000_000;
 export interface EventLogReaderOptions {
   readonly memory: EventMemory;
   readonly catalogue: EventCatalogue;
-  readonly sinks: readonly EventSink[];
+  readonly writers: readonly EventWriter[];
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly onError: ErrorHandler;
 }
@@ -46,7 +46,7 @@ export class EventLogReader implements Agent {
     const count = this.#read();
     const hasDropped = this.#reportDropped();
     if (count > 0 || hasDropped) {
-      this.#tell((sink) => sink.flush?.());
+      this.#tell((writer) => writer.flush?.());
     } else {
       this.#unblockIfStuck();
     }
@@ -55,7 +55,7 @@ export class EventLogReader implements Agent {
 
   onClose(): void {
     this.drain();
-    this.#tell((sink) => sink.close?.());
+    this.#tell((writer) => writer.close?.());
   }
 
   /** Reads all events that are in the ring buffer at the time of the call. */
@@ -74,7 +74,7 @@ export class EventLogReader implements Agent {
     const { catalogue } = this.#options;
     try {
       const event = decodeRecord(catalogue, typeId, buffer, offset, length);
-      this.#tell((sink) => sink.onEvent(event));
+      this.#tell((writer) => writer.onEvent(event));
     } catch (error) {
       this.#malformedCount++;
       this.#options.onError(toError(error));
@@ -98,7 +98,7 @@ export class EventLogReader implements Agent {
       return false;
     }
     this.#droppedCount = total;
-    this.#tell((sink) => sink.onDropped?.(count, total));
+    this.#tell((writer) => writer.onDropped?.(count, total));
     return true;
   }
 
@@ -115,10 +115,10 @@ export class EventLogReader implements Agent {
     }
   }
 
-  #tell(action: (sink: EventSink) => void): void {
-    for (const sink of this.#options.sinks) {
+  #tell(action: (writer: EventWriter) => void): void {
+    for (const writer of this.#options.writers) {
       try {
-        action(sink);
+        action(writer);
       } catch (error) {
         this.#options.onError(toError(error));
       }

@@ -7,9 +7,9 @@ import { EVENT_TABLES, EventCatalogue, EventMemory } from '@aeron/codecs/interna
 import { type Platform, toError } from '@aeron/core/internal';
 import { type AgentConfig, readerOf } from '../config/agent-config.ts';
 import { ControlActions, ControlServer } from '../control/control-server.ts';
-import type { EventSink } from '../sinks/event-sink.ts';
-import { CollectingSink, CountingSink } from '../sinks/memory-sinks.ts';
-import { createSink, newLineFormat } from './create-sink.ts';
+import type { EventWriter } from '../writers/event-writer.ts';
+import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
+import { createWriter, newLineFormat } from './create-writer.ts';
 import { EventLogReader } from './event-log-reader.ts';
 import { type LoadModule, loadEventTables } from './load-extensions.ts';
 import type { ReaderAnswer, ReaderConfig, ReaderRequest } from './reader-config.ts';
@@ -32,7 +32,7 @@ export class ReaderThread {
   readonly #dependencies: ReaderThreadDependencies;
   readonly #config: AgentConfig;
   readonly #catalogue: EventCatalogue;
-  readonly #sink: EventSink;
+  readonly #writer: EventWriter;
   readonly #reader: EventLogReader;
   readonly #control: ControlServer;
   #controlDeadlineNs = 0;
@@ -46,19 +46,19 @@ export class ReaderThread {
     const catalogue = new EventCatalogue([...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)]);
     const warn = (text: string): void => post({ kind: 'warning', text });
     const onError = (error: Error): void => warn(error.message);
-    const sink = createSink(config, { platform, catalogue, memory, print, warn, onError, load });
+    const writer = createWriter(config, { platform, catalogue, memory, print, warn, onError, load });
     this.#memory = memory;
     this.#dependencies = dependencies;
     this.#config = config;
     this.#catalogue = catalogue;
-    this.#sink = sink;
-    this.#reader = new EventLogReader({ memory, catalogue, sinks: [sink], clock, onError });
+    this.#writer = writer;
+    this.#reader = new EventLogReader({ memory, catalogue, writers: [writer], clock, onError });
     const reader = readerOf(config.eventLogReader);
     const output = reader === 'default' ? (config.eventLogFilename ?? 'standard output') : reader;
     const malformedCount = (): number => this.#reader.malformedCount;
     const actions = new ControlActions({ memory, catalogue, pid: host.pid, output, malformedCount, clock });
     this.#control = new ControlServer({ memory, platform, actions, onError });
-    sink.flush?.();
+    writer.flush?.();
   }
 
   /** Runs until the process ends. @param onEnd called after writing all events. */
@@ -136,16 +136,16 @@ export class ReaderThread {
     return [`${title}: events=${events.length}${missing}`, ...events.map((event) => format.line(event))];
   }
 
-  #collecting(): CollectingSink {
-    return this.#sink instanceof CollectingSink ? this.#sink : this.#notThis('collecting');
+  #collecting(): CollectingWriter {
+    return this.#writer instanceof CollectingWriter ? this.#writer : this.#notThis('collecting');
   }
 
-  #counting(): CountingSink {
-    return this.#sink instanceof CountingSink ? this.#sink : this.#notThis('counting');
+  #counting(): CountingWriter {
+    return this.#writer instanceof CountingWriter ? this.#writer : this.#notThis('counting');
   }
 
-  #resettable(): CollectingSink | CountingSink {
-    return this.#sink instanceof CountingSink ? this.#sink : this.#collecting();
+  #resettable(): CollectingWriter | CountingWriter {
+    return this.#writer instanceof CountingWriter ? this.#writer : this.#collecting();
   }
 
   #notThis(expected: string): never {

@@ -2,7 +2,7 @@
 import { SimulatedWorld } from '@aeron/core/testing';
 import type { LogEvent } from '../decode/log-event.ts';
 import { StreamOutput } from './line-output.ts';
-import { CollectingSink, CountingSink } from './memory-sinks.ts';
+import { CollectingWriter, CountingWriter } from './memory-writers.ts';
 import { RollingFile } from './rolling-file.ts';
 
 const event = (name: string): LogEvent => ({
@@ -115,34 +115,34 @@ describe('a stream output', () => {
   });
 });
 
-describe('a sink for tests', () => {
+describe('a writer for tests', () => {
   it('counts events by component and name', () => {
-    const sink = new CountingSink();
+    const writer = new CountingWriter();
     for (const name of ['A', 'B', 'A']) {
-      sink.onEvent(event(name));
+      writer.onEvent(event(name));
     }
-    sink.onDropped(4);
-    expect([sink.counts, sink.countOf('DRIVER', 'C'), sink.droppedCount]).toEqual([
+    writer.onDropped(4);
+    expect([writer.counts, writer.countOf('DRIVER', 'C'), writer.droppedCount]).toEqual([
       { 'DRIVER A': 2, 'DRIVER B': 1 },
       0,
       4,
     ]);
-    sink.reset();
-    expect(sink.counts).toEqual({});
+    writer.reset();
+    expect(writer.counts).toEqual({});
   });
 
   it('collects a limited number of events while enabled', () => {
-    const sink = new CollectingSink(10);
-    sink.onEvent(event('BEFORE'));
-    sink.startCollecting('a test');
+    const writer = new CollectingWriter(10);
+    writer.onEvent(event('BEFORE'));
+    writer.startCollecting('a test');
     for (let i = 0; i < 12; i++) {
-      sink.onEvent(event(`E${i}`));
+      writer.onEvent(event(`E${i}`));
     }
-    sink.isCollecting = false;
-    sink.onEvent(event('AFTER'));
-    expect([sink.title, sink.events.length, sink.missingCount]).toEqual(['a test', 10, 2]);
-    expect([sink.events[0]?.name, sink.events.at(-1)?.name]).toEqual(['E2', 'E11']);
-    sink.startCollecting('another');
-    expect(sink.events).toEqual([]);
+    writer.isCollecting = false;
+    writer.onEvent(event('AFTER'));
+    expect([writer.title, writer.events.length, writer.missingCount]).toEqual(['a test', 10, 2]);
+    expect([writer.events[0]?.name, writer.events.at(-1)?.name]).toEqual(['E2', 'E11']);
+    writer.startCollecting('another');
+    expect(writer.events).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The sinks that write no lines: one collects events, and one counts them. */
+/** The writers that write no lines: one collects events, and one counts them. */
 import type { LogEvent } from '../decode/log-event.ts';
-import type { EventSink } from './event-sink.ts';
+import type { EventWriter } from './event-writer.ts';
 
 // Keeps events in memory. A test suite can collect events during each test, and write them to a file only when the test
 // fails.
@@ -14,7 +14,7 @@ const DEFAULT_MAX_EVENTS = 100_000;
  *
  * @source aeron-client/CollectingEventLogReaderAgent
  */
-export class CollectingSink implements EventSink {
+export class CollectingWriter implements EventWriter {
   readonly #maxEvents: number;
   #events: LogEvent[] = [];
   #title = '';
@@ -89,7 +89,7 @@ export class CollectingSink implements EventSink {
 // Counts events by component and name. Tests use it to check which events a scenario logs.
 
 /** Counts events by name. @source aeron-test-support/CountingEventReaderAgent */
-export class CountingSink implements EventSink {
+export class CountingWriter implements EventWriter {
   readonly #counts = new Map<string, number>();
   #droppedCount = 0;
 

@@ -3,8 +3,8 @@
 import type { LogEvent } from '../decode/log-event.ts';
 
 /** Consumes events in the reader thread. An error that it throws is reported, and reading continues. */
-export interface EventSink {
-  /** Called for each event, in the order of logging. The sink may keep the event. */
+export interface EventWriter {
+  /** Called for each event, in the order of logging. The writer may keep the event. */
   onEvent(event: LogEvent): void;
   /**
    * Called when events were lost because the ring buffer was full.

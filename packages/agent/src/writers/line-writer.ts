@@ -3,10 +3,10 @@
 import type { Clock } from '@aeron/core/internal';
 import type { LogEvent } from '../decode/log-event.ts';
 import type { LineFormat } from '../text/line-format.ts';
-import type { EventSink } from './event-sink.ts';
+import type { EventWriter } from './event-writer.ts';
 import type { LineOutput } from './line-output.ts';
 
-export class LineSink implements EventSink {
+export class LineWriter implements EventWriter {
   readonly #format: LineFormat;
   readonly #output: LineOutput;
   readonly #clock: Pick<Clock, 'nanoTime'>;

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Creates the sink selected by the settings. Runs in the reader thread. */
+/** Creates the writer selected by the settings. Runs in the reader thread. */
 import { type EventCatalogue, type EventMemory, hasEvent } from '@aeron/codecs/internal';
 import { COMMIT, ConfigurationError, type ErrorHandler, type Platform, VERSION } from '@aeron/core/internal';
 import { type AgentConfig, fileMaxLength, readerOf } from '../config/agent-config.ts';
-import type { EventSink } from '../sinks/event-sink.ts';
-import { type LineOutput, StreamOutput } from '../sinks/line-output.ts';
-import { LineSink } from '../sinks/line-sink.ts';
-import { CollectingSink, CountingSink } from '../sinks/memory-sinks.ts';
-import { RollingFile } from '../sinks/rolling-file.ts';
 import { ClassicText } from '../text/classic-text.ts';
 import { JsonLines } from '../text/json-lines.ts';
 import type { LineFormat } from '../text/line-format.ts';
 import { dateTimeText } from '../text/line-format.ts';
 import { ModernText } from '../text/modern-text.ts';
+import type { EventWriter } from '../writers/event-writer.ts';
+import { type LineOutput, StreamOutput } from '../writers/line-output.ts';
+import { LineWriter } from '../writers/line-writer.ts';
+import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
+import { RollingFile } from '../writers/rolling-file.ts';
 import { exportOf, type LoadModule } from './load-extensions.ts';
 
-/** Passed to `createEventSink` of a user's module. */
-export interface EventSinkDependencies {
+/** Passed to `createEventWriter` of a user's module. */
+export interface EventWriterDependencies {
   readonly config: AgentConfig;
   readonly catalogue: EventCatalogue;
   readonly platform: Platform;
-  /** The line format selected by the settings, for sinks that write lines elsewhere. */
+  /** The line format selected by the settings, for writers that write lines elsewhere. */
   readonly format: LineFormat;
 }
 
-export interface SinkDependencies {
+export interface WriterDependencies {
   readonly platform: Platform;
   readonly catalogue: EventCatalogue;
   readonly memory: EventMemory;
@@ -37,7 +37,7 @@ export interface SinkDependencies {
 
 export function newLineFormat(
   config: AgentConfig,
-  { catalogue, platform }: Pick<SinkDependencies, 'catalogue' | 'platform'>,
+  { catalogue, platform }: Pick<WriterDependencies, 'catalogue' | 'platform'>,
 ) {
   switch (config.eventLogStyle) {
     case '1.52':
@@ -50,27 +50,27 @@ export function newLineFormat(
 }
 
 /**
- * @throws ConfigurationError for a module that can't be loaded or does not export `createEventSink`; Error when the log
- * file can't be opened.
+ * @throws ConfigurationError for a module that can't be loaded or does not export `createEventWriter`; Error when the
+ * log file can't be opened.
  */
-export function createSink(config: AgentConfig, dependencies: SinkDependencies): EventSink {
+export function createWriter(config: AgentConfig, dependencies: WriterDependencies): EventWriter {
   const format = newLineFormat(config, dependencies);
   switch (readerOf(config.eventLogReader)) {
     case 'default':
-      return new LineSink(format, newOutput(config, format, dependencies), dependencies.platform.clock);
+      return new LineWriter(format, newOutput(config, format, dependencies), dependencies.platform.clock);
     case 'collecting':
-      return new CollectingSink();
+      return new CollectingWriter();
     case 'counting':
-      return new CountingSink();
+      return new CountingWriter();
     default:
-      return loadSink(
+      return loadWriter(
         { config, format, catalogue: dependencies.catalogue, platform: dependencies.platform },
         dependencies.load,
       );
   }
 }
 
-function newOutput(config: AgentConfig, format: LineFormat, dependencies: SinkDependencies): LineOutput {
+function newOutput(config: AgentConfig, format: LineFormat, dependencies: WriterDependencies): LineOutput {
   const { platform, warn, onError } = dependencies;
   const firstLine = (): string =>
     format.started(platform.clock.nanoTime(), dateTimeText(platform.clock.epochMs()), loggersText(dependencies));
@@ -81,19 +81,19 @@ function newOutput(config: AgentConfig, format: LineFormat, dependencies: SinkDe
 }
 
 /** The components that have enabled events, with their versions. */
-function loggersText({ catalogue, memory }: SinkDependencies): string {
+function loggersText({ catalogue, memory }: WriterDependencies): string {
   return catalogue.tables
     .filter(({ typeCode, rows }) => Object.values(rows).some(({ id }) => hasEvent(memory.enabled(typeCode), id)))
     .map(({ context }) => `${context}: version=${VERSION} commit=${COMMIT}`)
     .join(', ');
 }
 
-function loadSink(dependencies: EventSinkDependencies, load: LoadModule): EventSink {
+function loadWriter(dependencies: EventWriterDependencies, load: LoadModule): EventWriter {
   const property = 'aeron.event.log.reader.classname';
   const { eventLogReader: specifier } = dependencies.config;
-  const create = exportOf(load, property, specifier, 'createEventSink');
+  const create = exportOf(load, property, specifier, 'createEventWriter');
   if (typeof create !== 'function') {
-    throw new ConfigurationError(`module does not export the function createEventSink: ${property}=${specifier}`);
+    throw new ConfigurationError(`module does not export the function createEventWriter: ${property}=${specifier}`);
   }
-  return create(dependencies) as EventSink;
+  return create(dependencies) as EventWriter;
 }
