@@ -12,8 +12,7 @@ import {
   MAX_INSPECTED_MESSAGES,
   type WaitingMessage,
 } from '@aeron/services/internal';
-import { IS_SENT_BACK } from '../store/deliveries.ts';
-import { BEHIND, DELAYED, DYING, ENDED, HELD, RETRY } from '../store/message-table.ts';
+import { BEHIND, DELAYED, DYING, ENDED, HELD, IS_SENT_BACK, RETRY } from '../store/message-table.ts';
 import type { Consumer, SharedConsumer, SingleConsumer, Topic } from '../store/topic.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { Topics } from '../store/topics.ts';

@@ -2,8 +2,7 @@
 /** The commands by which an operator gets a stuck consumer going. None needs disk space. See ADR 275. */
 import type { CallInput } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import { IS_SENT_BACK } from '../store/deliveries.ts';
-import { DELAYED, ENDED, NONE } from '../store/message-table.ts';
+import { DELAYED, ENDED, IS_SENT_BACK, NONE } from '../store/message-table.ts';
 import { consumerOf, type SharedConsumer, sharedConsumerOf } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';

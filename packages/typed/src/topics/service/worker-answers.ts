@@ -6,9 +6,8 @@
 
 import type { ClientSession } from '@aeron/cluster';
 import { LEASED_LENGTH, type Leased, REPEAT_LENGTH, type Received, type Repeat } from '@aeron/services/internal';
-import { IS_POSSIBLE_POISON, IS_SENT_BACK } from '../store/deliveries.ts';
 import { hasDue } from '../store/hand-out.ts';
-import { NONE, ROW_LENGTH } from '../store/message-table.ts';
+import { IS_POSSIBLE_POISON, IS_SENT_BACK, NONE, ROW_LENGTH } from '../store/message-table.ts';
 import { maxDeliveriesOf } from '../store/retry-policy.ts';
 import type { Batch } from '../store/segment-format.ts';
 import { rejectGone, type SharedConsumer } from '../store/topic.ts';

@@ -4,8 +4,7 @@
  * state. See ADR 275.
  */
 import type { ConsumerInfo } from '@aeron/services/internal';
-import { IS_SENT_BACK, WAS_DELAYED } from './deliveries.ts';
-import { DELAYED, HELD, NONE, POSSIBLE_POISON, READY, RETRY } from './message-table.ts';
+import { DELAYED, HELD, IS_SENT_BACK, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 

@@ -2,8 +2,9 @@
 import { NO_KEY } from '@aeron/services/wire/records';
 import type { Credit, FailedMessage, RetryPolicy, WorkReport } from '@aeron/services/wire/work-values';
 import fc from 'fast-check';
-import { Deliveries, IS_POSSIBLE_POISON } from './deliveries.ts';
+import { Deliveries } from './deliveries.ts';
 import { handOut, hasDue, type Supply } from './hand-out.ts';
+import { IS_POSSIBLE_POISON } from './message-table.ts';
 import type { Instance } from './workers.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;

@@ -40,6 +40,12 @@ import {
   ENDED,
   ErrorTexts,
   HELD,
+  IS_DONE,
+  IS_FIRST,
+  IS_NEXT,
+  IS_ON_TRIAL,
+  IS_POSSIBLE_POISON,
+  IS_SENT_BACK,
   lengthOfText,
   MessageTable,
   NONE,
@@ -47,23 +53,10 @@ import {
   READY,
   RETRY,
   ROW_LENGTH,
+  WAS_DELAYED,
 } from './message-table.ts';
 import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
-
-/** The flags of a row. Snapshots store these numbers, so they must not change. */
-export const IS_SENT_BACK = 1;
-/** The message is the first in the queue of its key. */
-const IS_FIRST = 2;
-/** All earlier messages of the same key are done. */
-const IS_NEXT = 4;
-/** The message is done, but another worker still holds it, or holds an earlier message of its key. */
-export const IS_DONE = 8;
-export const IS_POSSIBLE_POISON = 16;
-/** The message is a possible poison message, and its worker has reported that it is running it now. */
-const IS_ON_TRIAL = 32;
-/** The message had a delay, so its age does not show whether its consumer is behind. */
-export const WAS_DELAYED = 64;
 
 /**
  * The backoff for a message whose outputs could not be published. Such a message has not failed, so the consumer's

@@ -6,8 +6,8 @@
  * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
  */
 import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REPEAT_LENGTH } from '@aeron/services/internal';
-import { type Deliveries, IS_DONE, IS_POSSIBLE_POISON, IS_SENT_BACK } from './deliveries.ts';
-import { BEHIND, DELAYED, HELD, NONE, RETRY } from './message-table.ts';
+import type { Deliveries } from './deliveries.ts';
+import { BEHIND, DELAYED, HELD, IS_DONE, IS_POSSIBLE_POISON, IS_SENT_BACK, NONE, RETRY } from './message-table.ts';
 import { type Instance, type Lease, roomOf } from './workers.ts';
 
 /**

@@ -26,6 +26,20 @@ export const POSSIBLE_POISON = 5;
 export const HELD = 6;
 export const DYING = 7;
 
+/** The flags of a row. Snapshots store these numbers, so they must not change. */
+export const IS_SENT_BACK = 1;
+/** The message is the first in the queue of its key. */
+export const IS_FIRST = 2;
+/** All earlier messages of the same key are done. */
+export const IS_NEXT = 4;
+/** The message is done, but another worker still holds it, or holds an earlier message of its key. */
+export const IS_DONE = 8;
+export const IS_POSSIBLE_POISON = 16;
+/** The message is a possible poison message, and its worker has reported that it is running it now. */
+export const IS_ON_TRIAL = 32;
+/** The message had a delay, so its age does not show whether its consumer is behind. */
+export const WAS_DELAYED = 64;
+
 /** A small table doubles when it grows. A large one grows by an eighth. */
 const DOUBLING_COUNT = 8192;
 const MIN_SPARE_COUNT = 16;
