@@ -13,8 +13,9 @@ import {
 } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Usage } from '../../machine/caller-quotas.ts';
-import { Deliveries, wellFormed } from '../store/deliveries.ts';
+import { Deliveries } from '../store/deliveries.ts';
 import { MessageIndex } from '../store/message-index.ts';
+import { wellFormed } from '../store/message-table.ts';
 import {
   activeConsumerOf,
   type Consumer,

@@ -54,6 +54,7 @@ import {
   RETRY,
   ROW_LENGTH,
   WAS_DELAYED,
+  wellFormed,
 } from './message-table.ts';
 import { backoffMsOf, maxDeliveriesOf, type Waits } from './retry-policy.ts';
 import { type Instance, type Lease, Workers } from './workers.ts';
@@ -693,9 +694,4 @@ export class Deliveries {
     this.dying.set(dying.id, dying);
     this.#dyingLength += lengthOfText(dying.error);
   }
-}
-
-/** Replaces lone surrogates and byte order marks with `?`, so that the text comes back unchanged from a snapshot. */
-export function wellFormed(text: string): string {
-  return text.replace(/[\p{Cs}\ufeff]/gu, '?');
 }

@@ -467,3 +467,8 @@ export class ErrorTexts {
 export function lengthOfText({ length }: string): number {
   return 64 + 2 * length;
 }
+
+/** Replaces lone surrogates and byte order marks with `?`, so that the text comes back unchanged from a snapshot. */
+export function wellFormed(text: string): string {
+  return text.replace(/[\p{Cs}\ufeff]/gu, '?');
+}
