@@ -15,8 +15,7 @@ const PRESETS: Readonly<Record<string, readonly string[]>> = {
 const UNPACKED_LENGTH_MAX = 3_200_000;
 /** By the folder of the package: its file of licences, and one library that this must name. */
 const BUNDLED: Readonly<Record<string, readonly [file: string, library: string]>> = {
-  cluster: ['dist/third-party-licences.txt', 'sorted-btree'],
-  gateway: ['dist/third-party-licences.txt', 'hono'],
+  typed: ['dist/third-party-licences.txt', 'hono'],
   services: ['dist/third-party-licences.txt', '@msgpack/msgpack'],
   driver: ['dist/third-party-licences.txt', 'log-update'],
   view: ['dist/page/third-party-licences.txt', 'preact'],

@@ -117,11 +117,12 @@ function finishing(entry: Record<string, string>): NonNullable<Options['plugins'
   };
 }
 
+/** Only the build of the ES modules writes the list, because CommonJS leaves out programs and threads. */
 const licences: NonNullable<Options['esbuildPlugins']>[number] = {
   name: 'licences',
   setup(build) {
     build.onEnd(({ metafile }) => {
-      if (metafile !== undefined) {
+      if (metafile !== undefined && build.initialOptions.outExtension?.['.js'] !== '.cjs') {
         mkdirSync('dist', { recursive: true });
         writeBundledLicences(metafile, 'dist');
       }

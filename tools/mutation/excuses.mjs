@@ -40,14 +40,14 @@ export const EXCUSES = {
       reason: 'This is the wording of an assertion that no row which compiles can reach.',
     },
     {
-      within: 'filterOf',
+      within: '#areEventsGuarded',
       from: "permissions.has('*') || [...permissions.keys()].some((name) => events.has(name))",
       to: 'true',
       reason: 'It is only slower. Without such a permission, the filter passes all events.',
     },
     {
       within: 'filterOf',
-      from: 'only === null && !isGuarded',
+      from: 'only === null && !this.#areEventsGuarded',
       to: 'false',
       reason: 'It is only slower. Under this condition, the filter passes all events.',
     },
